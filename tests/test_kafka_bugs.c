@@ -1,6 +1,6 @@
 /* Planted bugs of Kafka: random schedules find each by the check that is meant for it, and find
  * nothing without a bug. SEEDS=1000 tries more of them without one. */
-#include "nodes/kafka/bugs.h"
+#include "nodes/kafka/common/bugs.h"
 #include "tests/scenarios.h"
 
 #define SEEDS_MAX 300 /* Until a bug is found. */

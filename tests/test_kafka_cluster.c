@@ -1,6 +1,6 @@
 /* Clusters as printed by Kafka's tools, and their state after a loss, which must agree with a full
  * run. */
-#include "nodes/kafka/cluster.h"
+#include "nodes/kafka/cluster/cluster.h"
 #include "sim/base/rng.h"
 #include "sim/check/figure.h"
 #include "tests/scenarios.h"

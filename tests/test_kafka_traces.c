@@ -5,11 +5,11 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#include "nodes/kafka/elect.h"
-#include "nodes/kafka/errors.h"
-#include "nodes/kafka/replica.h"
-#include "nodes/kafka/transaction.h"
-#include "nodes/kafka/vote.h"
+#include "nodes/kafka/broker/replica.h"
+#include "nodes/kafka/common/errors.h"
+#include "nodes/kafka/coordinator/transaction.h"
+#include "nodes/kafka/kraft/vote.h"
+#include "nodes/kafka/metadata/elect.h"
 #include "tests/fake_env.h"
 
 static struct sim_env *env;

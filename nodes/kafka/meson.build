@@ -1,47 +1,78 @@
 nodes_kinds += ['kafka_broker', 'kafka_controller', 'kafka_producer', 'kafka_consumer']
+
 nodes_sources += files(
-  'batch.c',
-  'broker.c',
-  'broker_settings.c',
-  'checks_broker.c',
-  'checks_consumer.c',
-  'checks_producer.c',
-  'checks_txn.c',
-  'bugs.c',
-  'client.c',
-  'cluster.c',
-  'cluster_loss.c',
-  'consumer.c',
-  'coordinator.c',
-  'controller.c',
-  'elect.c',
-  'epochs.c',
-  'errors.c',
-  'fetcher.c',
-  'groups.c',
-  'image.c',
-  'insync.c',
-  'lifecycle.c',
-  'lines.c',
-  'load.c',
-  'log.c',
-  'member.c',
-  'metalog.c',
-  'observer.c',
-  'partitions.c',
-  'produce.c',
-  'producer.c',
-  'protocol.c',
-  'quorum.c',
-  'quorum_fetch.c',
-  'reader.c',
-  'replica.c',
-  'routes.c',
-  'sequence.c',
-  'serve.c',
-  'sessions.c',
-  'topics.c',
-  'transaction.c',
-  'transactor.c',
-  'vote.c',
+  'common/bugs.c',
+  'common/errors.c',
+  'common/protocol.c',
+)
+
+nodes_sources += files(
+  'log/batch.c',
+  'log/epochs.c',
+  'log/log.c',
+  'log/sequence.c',
+)
+
+nodes_sources += files(
+  'metadata/elect.c',
+  'metadata/image.c',
+  'metadata/topics.c',
+)
+
+nodes_sources += files(
+  'kraft/metalog.c',
+  'kraft/quorum.c',
+  'kraft/quorum_fetch.c',
+  'kraft/vote.c',
+)
+
+nodes_sources += files(
+  'controller/controller.c',
+  'controller/partitions.c',
+  'controller/sessions.c',
+)
+
+nodes_sources += files(
+  'broker/broker.c',
+  'broker/client.c',
+  'broker/fetcher.c',
+  'broker/insync.c',
+  'broker/lifecycle.c',
+  'broker/observer.c',
+  'broker/produce.c',
+  'broker/replica.c',
+  'broker/serve.c',
+  'broker/settings.c',
+)
+
+nodes_sources += files(
+  'coordinator/coordinator.c',
+  'coordinator/groups.c',
+  'coordinator/transaction.c',
+)
+
+nodes_sources += files(
+  'client/consumer.c',
+  'client/member.c',
+  'client/producer.c',
+  'client/routes.c',
+  'client/transactor.c',
+)
+
+nodes_sources += files(
+  'apps/load.c',
+  'apps/reader.c',
+)
+
+nodes_sources += files(
+  'checks/broker.c',
+  'checks/consumer.c',
+  'checks/lines.c',
+  'checks/producer.c',
+  'checks/txn.c',
+)
+
+nodes_sources += files(
+  'cluster/cluster.c',
+  'cluster/cluster_loss.c',
 )

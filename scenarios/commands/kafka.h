@@ -2,7 +2,7 @@
 #ifndef SCENARIOS_KAFKA_H
 #define SCENARIOS_KAFKA_H
 
-#include "nodes/kafka/cluster.h"
+#include "nodes/kafka/cluster/cluster.h"
 
 #define KAFKA_SHOWN_MAX 4 /* Partitions by name. */
 

@@ -1,0 +1,251 @@
+#include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/checks/checks.h"
+#include "nodes/kafka/common/settings.h"
+
+static const char *const states[] = {
+    [KAFKA_STARTING] = "starting", [KAFKA_FENCED] = "fenced",   [KAFKA_RUNNING] = "running",
+    [KAFKA_STOPPING] = "stopping", [KAFKA_STOPPED] = "stopped", NULL};
+
+static const struct sim_fact facts[KAFKA_BROKER_FACTS] = {
+    [KAFKA_BROKER_STATE] = {.name = "state", .values = states},
+    [KAFKA_BROKER_EPOCH] = {.name = "broker_epoch"},
+    [KAFKA_BROKER_LEADS] = {.name = "leads"}};
+
+static const char *const epoch_fields[] = {"partition", "epoch", "start", NULL};
+static const char *const leader_fields[] = {"partition", "leader_epoch", "end", "unclean", NULL};
+static const char *const marker_fields[] = {"partition", "producer", "first",
+                                            "marker",    "commit",   NULL};
+static const char *const committed_fields[] = {"partition", "leader_epoch", "high_watermark",
+                                               "epoch", NULL};
+static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
+    [KAFKA_TELL_EPOCH] = {.name = "epoch", .fields = epoch_fields, .quiet = true},
+    [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
+    [KAFKA_TELL_MARKER] = {.name = "marker", .fields = marker_fields, .quiet = true},
+    [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
+
+/* ---- Helpers ------------------------------------------------------------------------------- */
+
+struct kafka_around kafka_around(const struct kafka_broker *b, const struct sim_env *env)
+{
+    return (struct kafka_around){.self = (int32_t)b->self,
+                                 .now_ns = sim_monotonic_ns(env),
+                                 .lag_ns = kafka_ms(env, KAFKA_SET_LAG),
+                                 .image = &b->image,
+                                 .bugs = b->bugs};
+}
+
+void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out)
+{
+    assert(!out->full);
+    sim_send_as(env, node, &kafka_protocol, message, out->bytes, out->size);
+}
+
+void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
+    struct kafka_slot *slot = kafka_slot(b, partition);
+    if (slot && !slot->touched &&
+        kafka_grow(env, &b->touched, &b->touched_capacity, b->touched_count, sizeof *b->touched)) {
+        slot->touched = true;
+        b->touched[b->touched_count++] = partition;
+    }
+}
+
+/* ---- Events -------------------------------------------------------------------------------- */
+
+static void message_came(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    static void (*const take[KAFKA_MESSAGE_COUNT])(struct kafka_broker *, struct sim_env *,
+                                                   const struct sim_event *) = {
+        [KAFKA_PRODUCE] = kafka_produce,
+        [KAFKA_FETCH] = kafka_serve,
+        [KAFKA_FETCH_RESPONSE] = kafka_fetched,
+        [KAFKA_LIST_OFFSETS] = kafka_tell_offsets,
+        [KAFKA_METADATA] = kafka_tell_metadata,
+        [KAFKA_INIT_PRODUCER_ID] = kafka_give_producer_id,
+        [KAFKA_FIND_COORDINATOR] = kafka_find_coordinator,
+        [KAFKA_JOIN_GROUP] = kafka_group_asked,
+        [KAFKA_SYNC_GROUP] = kafka_group_asked,
+        [KAFKA_HEARTBEAT] = kafka_group_asked,
+        [KAFKA_LEAVE_GROUP] = kafka_group_asked,
+        [KAFKA_OFFSET_COMMIT] = kafka_group_asked,
+        [KAFKA_OFFSET_FETCH] = kafka_group_asked,
+        [KAFKA_ADD_PARTITIONS_TO_TXN] = kafka_transaction_asked,
+        [KAFKA_END_TXN] = kafka_transaction_asked,
+        [KAFKA_WRITE_TXN_MARKERS] = kafka_produce,
+        [KAFKA_WRITE_TXN_MARKERS_RESPONSE] = kafka_marked,
+        [KAFKA_BROKER_REGISTRATION_RESPONSE] = kafka_registered,
+        [KAFKA_BROKER_HEARTBEAT_RESPONSE] = kafka_beaten,
+        [KAFKA_ALTER_PARTITION_RESPONSE] = kafka_altered,
+        [KAFKA_FETCH_METADATA_RESPONSE] = kafka_observed,
+    };
+    if (event->message_kind < KAFKA_MESSAGE_COUNT && take[event->message_kind]) {
+        take[event->message_kind](b, env, event);
+    }
+}
+
+void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
+                       const struct kafka_out *out)
+{
+    if (node != sim_self(env)) {
+        kafka_send(env, node, message, out);
+        return;
+    }
+    const struct sim_event event = {.kind = SIM_EVENT_MESSAGE,
+                                    .protocol = &kafka_protocol,
+                                    .message_kind = message,
+                                    .from = node,
+                                    .data = out->bytes,
+                                    .size_bytes = out->size};
+    message_came(b, env, &event);
+}
+
+static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t timer)
+{
+    switch (timer) {
+    case KAFKA_TIMER_HEARTBEAT:
+        kafka_heartbeat(b, env);
+        break;
+    case KAFKA_TIMER_OBSERVE:
+        kafka_observe_late(b, env);
+        break;
+    case KAFKA_TIMER_SHRINK:
+        kafka_shrink_isrs(b, env);
+        break;
+    case KAFKA_TIMER_ALTER:
+        b->altering = false;
+        b->proposes = true;
+        break;
+    case KAFKA_TIMER_CHECKPOINT:
+        kafka_save_watermarks(b, env);
+        break;
+    case KAFKA_TIMER_WRITEBACK:
+        sim_disk_sync(env, 0);
+        sim_timer_set(env, b->timers + timer, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10);
+        break;
+    case KAFKA_TIMER_FETCH_WAITS:
+        kafka_expire_fetches(b, env);
+        break;
+    case KAFKA_TIMER_GROUPS:
+        kafka_groups_tick(b, env);
+        break;
+    case KAFKA_TIMER_TXN_TIMEOUTS:
+        kafka_abort_late(b, env);
+        break;
+    case KAFKA_TIMER_TXN_MARKERS:
+        kafka_mark_again(b, env);
+        break;
+    case KAFKA_TIMER_PRODUCE_WAITS:
+        kafka_settle_produces(b, env);
+        break;
+    default:
+        kafka_fetch_late(b, env, timer - KAFKA_TIMER_FETCHERS);
+        break;
+    }
+}
+
+static void tell_committed(struct kafka_slot *slot, struct sim_env *env)
+{
+    const struct kafka_replica *r = &slot->replica;
+    if (r->role == KAFKA_LEADER && r->log.hw != slot->told_hw) {
+        const int32_t epoch = kafka_epochs_at(&r->log.epochs, r->log.hw - 1);
+        slot->told_hw = r->log.hw;
+        sim_tell(env, KAFKA_TELL_COMMITTED,
+                 (uint64_t[]){r->partition, (uint64_t)r->leader_epoch, (uint64_t)r->log.hw,
+                              (uint64_t)epoch},
+                 4);
+    }
+}
+
+/* Answer the requests that wait for changed partitions: once per event, not once per change. */
+static void settle(struct kafka_broker *b, struct sim_env *env)
+{
+    for (uint32_t done = 0; done < b->touched_count;) {
+        const uint32_t end = b->touched_count; /* The loop may add more. */
+        for (uint32_t i = done; i < end; i++) {
+            kafka_slot(b, b->touched[i])->touched = false;
+        }
+        kafka_settle_transactions(b, env);
+        kafka_settle_produces(b, env);
+        kafka_settle_fetches(b, env);
+        for (; done < end; done++) {
+            tell_committed(kafka_slot(b, b->touched[done]), env);
+        }
+    }
+    b->touched_count = 0;
+    if (b->proposes && !b->altering) {
+        kafka_propose(b, env);
+    }
+    sim_publish(env, KAFKA_BROKER_STATE, b->state);
+    sim_publish(env, KAFKA_BROKER_EPOCH, b->epoch);
+}
+
+static void boot(struct kafka_broker *b, struct sim_env *env)
+{
+    uint32_t size_bytes = 0;
+    const uint8_t *marker = sim_disk_read(env, KAFKA_FILE_SHUTDOWN, 0, &size_bytes);
+    b->self = sim_self(env) - sim_group_member(env, 0);
+    if (b->self >= KAFKA_BROKERS_MAX) {
+        sim_fail(env, "a cluster has at most %d brokers here", KAFKA_BROKERS_MAX);
+    }
+    b->timers = sim_timers(env, KAFKA_BROKER_TIMERS);
+    b->incarnation = (uint64_t)sim_random_u32(env) << 32 | sim_random_u32(env);
+    b->epoch = -1;
+    b->bugs = kafka_bugs(env, KAFKA_BROKER_BUGS);
+    b->previous_epoch = marker && size_bytes == 8 ? (int64_t)sim_get64(marker) : -1;
+    sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0); /* The next stop may not be clean. */
+    kafka_image_init(&b->image);
+    kafka_observe(b, env);
+    kafka_register(b, env);
+    sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK, kafka_ms(env, KAFKA_SET_LAG) / 2);
+    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
+    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK,
+                  sim_random_between(env, 0, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+}
+
+static void broker_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_broker *b = state;
+    if (event->kind == SIM_EVENT_BOOT) {
+        boot(b, env);
+    } else if (b->state == KAFKA_STOPPED) {
+        return;
+    } else if (event->kind == SIM_EVENT_MESSAGE) {
+        message_came(b, env, event);
+    } else if (event->kind == SIM_EVENT_TIMER) {
+        timer_fired(b, env, event->timer - b->timers);
+    } else if (event->kind == SIM_EVENT_CLOSED) {
+        kafka_fetch_closed(b, env, event->from);
+        kafka_observe_closed(b, env, event->from);
+    } else if (event->kind == SIM_EVENT_COMMAND) {
+        (event->command == KAFKA_COMMAND_SHUTDOWN ? kafka_shut_down : kafka_ask_to_lead)(b, env);
+    }
+    settle(b, env);
+}
+
+static const char *const no_messages[] = {NULL};
+static const char *const commands[] = {[KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown",
+                                       [KAFKA_COMMAND_LEAD] = "take_leadership",
+                                       NULL};
+
+const struct sim_node_kind kafka_broker_kind = {
+    .name = "kafka_broker",
+    .summary = "A Kafka broker: partitions, replication, in-sync replicas.",
+    .state_bytes = sizeof(struct kafka_broker),
+    .event = broker_event,
+    .message_names = no_messages,
+    .objects = SIM_NO_OBJECTS,
+    .settings = kafka_broker_settings,
+    .setting_count = KAFKA_SET_COUNT,
+    .facts = facts,
+    .fact_count = KAFKA_BROKER_FACTS,
+    .bugs = kafka_broker_bugs,
+    .bug_count = KAFKA_BROKER_BUGS,
+    .commands = commands,
+    .streams = true,
+    .hears_closing = true,
+    .tells = tells,
+    .tell_count = KAFKA_BROKER_TELLS,
+    .checks = kafka_broker_checks,
+    .check_count = KAFKA_BROKER_CHECKS,
+    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
+};

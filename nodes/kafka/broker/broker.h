@@ -1,0 +1,241 @@
+/* The kind `kafka_broker`.
+ *
+ *     broker.c      the kind; handles events and their consequences
+ *     settings      in broker_settings.c
+ *     lifecycle.c   registration, heartbeats, shutdown
+ *     observer.c    fetches the metadata log; partitions get leaders and followers
+ *     produce.c     writes of producers; waits for replicas
+ *     serve.c       reads of followers and consumers; waits for records
+ *     fetcher.c     a follower copies its leader's log
+ *     insync.c      leaders propose changes of the ISR to the controller
+ *     client.c      metadata, offsets and producer ids for clients
+ *     groups.c      coordinates consumer groups
+ *     coordinator.c coordinates transactions */
+#ifndef NODES_KAFKA_BROKER_BROKER_H
+#define NODES_KAFKA_BROKER_BROKER_H
+
+#include "nodes/kafka/broker/replica.h"
+#include "nodes/kafka/common/protocol.h"
+
+enum kafka_broker_setting {
+    KAFKA_SET_CONTROLLERS,
+    KAFKA_SET_HEARTBEAT,
+    KAFKA_SET_LAG,
+    KAFKA_SET_FETCH_WAIT,
+    KAFKA_SET_FETCH_BACKOFF,
+    KAFKA_SET_SOCKET_TIMEOUT,
+    KAFKA_SET_CHECKPOINT,
+    KAFKA_SET_WRITEBACK,
+    KAFKA_SET_GROUP_DELAY,
+    KAFKA_SET_TXN_VERSION,
+    KAFKA_SET_TXN_INTERVAL,
+    KAFKA_SET_COUNT
+};
+
+enum kafka_broker_fact {
+    KAFKA_BROKER_STATE,
+    KAFKA_BROKER_EPOCH,
+    KAFKA_BROKER_LEADS,
+    KAFKA_BROKER_FACTS
+};
+
+enum kafka_broker_command { KAFKA_COMMAND_SHUTDOWN, KAFKA_COMMAND_LEAD };
+
+/* Notifications to the checks (sim_tell()). */
+enum kafka_broker_tell {
+    KAFKA_TELL_EPOCH,  /* Of the log of a new leader: partition, epoch, start. */
+    KAFKA_TELL_LEADER, /* partition, leader_epoch, end, unclean: after its epochs. */
+    KAFKA_TELL_MARKER, /* partition, producer, first offset of the transaction, that of its marker,
+                        * 1 for a commit */
+    KAFKA_TELL_COMMITTED, /* partition, leader_epoch, high_watermark, epoch of the last record */
+    KAFKA_BROKER_TELLS
+};
+
+enum kafka_broker_state {
+    KAFKA_STARTING, /* Not registered, or the metadata is not there yet. */
+    KAFKA_FENCED,   /* Ready, but not yet unfenced by the controller. */
+    KAFKA_RUNNING,
+    KAFKA_STOPPING, /* In controlled shutdown. */
+    KAFKA_STOPPED,  /* Until it is restarted. */
+};
+
+enum kafka_broker_timer {
+    KAFKA_TIMER_HEARTBEAT,
+    KAFKA_TIMER_OBSERVE,
+    KAFKA_TIMER_SHRINK,
+    KAFKA_TIMER_ALTER,
+    KAFKA_TIMER_CHECKPOINT,
+    KAFKA_TIMER_WRITEBACK,
+    KAFKA_TIMER_FETCH_WAITS,
+    KAFKA_TIMER_PRODUCE_WAITS,
+    KAFKA_TIMER_GROUPS,
+    KAFKA_TIMER_TXN_TIMEOUTS,
+    KAFKA_TIMER_TXN_MARKERS,
+    KAFKA_TIMER_FETCHERS, /* One for each broker. */
+    KAFKA_BROKER_TIMERS = KAFKA_TIMER_FETCHERS + KAFKA_BROKERS_MAX
+};
+
+/* Files: 0 has the high watermarks, 1 the broker's last epoch, and then two for each partition. */
+enum kafka_broker_file { KAFKA_FILE_WATERMARKS, KAFKA_FILE_SHUTDOWN, KAFKA_FILE_LOGS };
+
+struct kafka_slot { /* A partition that has a replica here. */
+    struct kafka_replica replica;
+    bool stopped;            /* No more fetches until new metadata arrives. */
+    int64_t told_hw;         /* The last one reported to the checks. */
+    bool touched;            /* In the list of changed partitions. */
+    uint64_t fetch_after_ns; /* No fetch before this time. */
+};
+
+struct kafka_fetcher { /* Copies all partitions that one broker leads. */
+    bool waiting;      /* For an answer. */
+    int32_t number;    /* Of the last request. */
+};
+
+struct kafka_fetch_wait {
+    uint32_t node;
+    int32_t replica; /* -1: a consumer. */
+    uint64_t deadline_ns;
+    uint64_t partitions; /* A bit for each number, modulo 64. */
+    uint32_t size_bytes;
+    uint8_t *request;
+};
+
+struct kafka_produced { /* Of one partition of a request. */
+    uint32_t partition;
+    int32_t error;
+    int32_t epoch;
+    int64_t base;     /* -1: nothing was appended. */
+    int64_t required; /* Done when the high watermark reaches this; 0: done. */
+};
+
+struct kafka_produce_wait {
+    uint32_t node;
+    uint32_t message; /* The request. */
+    int32_t number;
+    uint64_t deadline_ns;
+    uint32_t count;
+    struct kafka_produced *parts;
+};
+
+struct kafka_broker {
+    uint32_t self;  /* Place in its group; node.id - 1. */
+    uint32_t state; /* enum kafka_broker_state */
+    uint32_t timers;
+    uint64_t bugs; /* enum kafka_broker_bug */
+    uint64_t incarnation;
+    int64_t epoch;          /* -1: not registered. */
+    int64_t previous_epoch; /* Of the last incarnation if it was shut down cleanly, else -1. */
+    uint32_t controller;    /* Place of the active one, as far as known. */
+    int32_t quorum_epoch;   /* Of that one. */
+    int32_t next_id;        /* For producers. */
+
+    struct kafka_image image;
+    int64_t observed;       /* The image has all records below this offset, */
+    int32_t observed_epoch; /* and the last one is of this epoch. */
+    bool observing;         /* A fetch of metadata is in flight. */
+
+    struct kafka_slot **slots; /* By partition; NULL: no replica here. */
+    uint32_t slot_capacity;
+    uint32_t *touched; /* Partitions whose log, watermark or role has changed in this event. */
+    uint32_t touched_count;
+    uint32_t touched_capacity;
+
+    uint32_t *changed; /* Partitions changed by the metadata being applied. */
+    uint32_t changed_capacity;
+
+    struct kafka_fetcher fetchers[KAFKA_BROKERS_MAX]; /* By leader. */
+    struct kafka_fetch_wait *fetch_waits;
+    uint32_t fetch_wait_count;
+    uint32_t fetch_wait_capacity;
+    struct kafka_produce_wait *produce_waits;
+    uint32_t produce_wait_count;
+    uint32_t produce_wait_capacity;
+    struct kafka_group *groups; /* Coordinated by this broker. */
+    uint32_t group_count;
+    uint32_t group_capacity;
+    struct kafka_txn *txns; /* The same. */
+    uint32_t txn_count;
+    uint32_t txn_capacity;
+    int32_t txn_round; /* Number of the last batch of markers. */
+    bool altering;     /* An AlterPartition is in flight. */
+    bool proposes;     /* There is an ISR to change. */
+};
+
+extern const struct sim_node_kind kafka_broker_kind;
+extern const struct sim_setting kafka_broker_settings[KAFKA_SET_COUNT];
+
+/* ---- Between its files --------------------------------------------------------------------- */
+
+struct kafka_around kafka_around(const struct kafka_broker *b, const struct sim_env *env);
+static inline struct kafka_slot *kafka_slot(const struct kafka_broker *b, uint32_t partition)
+{
+    return partition < b->slot_capacity ? b->slots[partition] : NULL;
+}
+/* Check the requests that wait for this partition again at the end of the event. */
+void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
+void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out);
+/* The same, to any broker, including this one. */
+void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
+                       const struct kafka_out *out);
+
+void kafka_register(struct kafka_broker *b, struct sim_env *env);
+void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env);
+void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_shut_down(struct kafka_broker *b, struct sim_env *env);
+void kafka_ask_to_lead(struct kafka_broker *b, struct sim_env *env);
+
+void kafka_observe(struct kafka_broker *b, struct sim_env *env);
+/* A request has timed out, or a pause is over. */
+void kafka_observe_late(struct kafka_broker *b, struct sim_env *env);
+void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
+void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all partitions. */
+void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
+
+void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* Answer the requests whose records are committed, or which have timed out. */
+void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env);
+
+void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env);
+void kafka_expire_fetches(struct kafka_broker *b, struct sim_env *env);
+
+void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
+void kafka_fetch_late(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
+void kafka_fetch_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
+void kafka_fetched(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+
+void kafka_propose(struct kafka_broker *b, struct sim_env *env);
+void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env);
+
+void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env,
+                         const struct sim_event *event);
+void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* This broker has begun or ceased to lead a partition, and so perhaps to coordinate groups. */
+void kafka_groups_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition, bool leads);
+void kafka_groups_tick(struct kafka_broker *b, struct sim_env *env);
+void kafka_find_coordinator(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event);
+void kafka_group_asked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* Ask the controller to create an internal topic. */
+void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which);
+/* The same for transactions; then their requests, written markers, and newly committed records. */
+void kafka_transactions_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition,
+                             bool leads);
+void kafka_transaction_asked(struct kafka_broker *b, struct sim_env *env,
+                             const struct sim_event *event);
+void kafka_marked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_settle_transactions(struct kafka_broker *b, struct sim_env *env);
+void kafka_abort_late(struct kafka_broker *b, struct sim_env *env);
+void kafka_mark_again(struct kafka_broker *b, struct sim_env *env);
+/* Append to an internal topic. Returns the offset that must be committed, or 0 if appending is not
+ * possible now. */
+int64_t kafka_append_words(struct kafka_broker *b, struct sim_env *env, uint32_t partition,
+                           const uint8_t *words, uint32_t count);
+int64_t kafka_new_producer_id(struct kafka_broker *b);
+void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event);
+
+#endif

@@ -1,0 +1,100 @@
+/* Requests of clients before they produce or consume.
+ *
+ *     Metadata                number 4 | topic, 250 bytes
+ *     MetadataResponse        number 4 | error 4 | first partition 4 |
+ *                             (leader 4 | leader epoch 4)...
+ *
+ *     ListOffsets             number 4 | partition 4 | latest 4
+ *     ListOffsetsResponse     number 4 | partition 4 | error 4 | offset 8
+ *
+ *     InitProducerId          number 4
+ *     InitProducerIdResponse  number 4 | producer id 8 | epoch 4
+ *
+ * The number matches an answer to its request. */
+#include "nodes/kafka/broker/broker.h"
+
+static const struct kafka_topic *find_topic(const struct kafka_image *image, const uint8_t *name)
+{
+    for (uint32_t i = 0; name && i < image->topic_count; i++) {
+        if (memcmp(image->topics[i].name, name, KAFKA_TOPIC_NAME) == 0) {
+            return &image->topics[i];
+        }
+    }
+    return NULL;
+}
+
+void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int32_t number = kafka_take32(&in);
+    const struct kafka_topic *topic =
+        find_topic(&b->image, kafka_take_bytes(&in, KAFKA_TOPIC_NAME));
+    const uint32_t count = topic && topic->first + topic->partitions <= b->image.partition_count
+                               ? topic->partitions
+                               : 0;
+    struct kafka_out out = {.capacity = 12 + 8 * count};
+    out.bytes = sim_alloc(env, out.capacity);
+    if (!out.bytes) {
+        return;
+    }
+    kafka_put32(&out, number);
+    kafka_put32(&out, count > 0 ? KAFKA_NONE : KAFKA_UNKNOWN_TOPIC_OR_PARTITION);
+    kafka_put32(&out, count > 0 ? (int32_t)topic->first : 0);
+    for (uint32_t i = 0; i < count; i++) {
+        kafka_put32(&out, b->image.partitions[topic->first + i].leader);
+        kafka_put32(&out, b->image.partitions[topic->first + i].leader_epoch);
+    }
+    kafka_send(env, event->from, KAFKA_METADATA_RESPONSE, &out);
+    sim_release(env, out.bytes);
+}
+
+void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    uint8_t bytes[20];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int32_t number = kafka_take32(&in);
+    const uint32_t partition = (uint32_t)kafka_take32(&in);
+    const bool latest = kafka_take32(&in) != 0;
+    const struct kafka_slot *slot = kafka_slot(b, partition);
+    int64_t offset = -1;
+    int error = KAFKA_NOT_LEADER_OR_FOLLOWER;
+    if (slot) {
+        error = kafka_latest_offset(&slot->replica, true, &offset);
+        if (!latest && error == KAFKA_OFFSET_NOT_AVAILABLE) {
+            error = KAFKA_NONE;
+        }
+        offset = latest ? offset : slot->replica.log.start;
+    }
+    kafka_put32(&out, number);
+    kafka_put32(&out, (int32_t)partition);
+    kafka_put32(&out, error);
+    kafka_put64(&out, offset);
+    kafka_send(env, event->from, KAFKA_LIST_OFFSETS_RESPONSE, &out);
+}
+
+/* In Kafka the controller assigns blocks of ids. Here an id contains the broker's epoch, which
+ * makes it unique as well. */
+int64_t kafka_new_producer_id(struct kafka_broker *b)
+{
+    return b->epoch * 1000000 + b->next_id++;
+}
+
+void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event)
+{
+    uint8_t bytes[16];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    if (b->epoch < 0) {
+        return; /* The client will retry. */
+    }
+    if (event->size_bytes > 4) {
+        kafka_transaction_asked(b, env, event);
+        return;
+    }
+    kafka_put32(&out, kafka_take32(&in));
+    kafka_put64(&out, kafka_new_producer_id(b));
+    kafka_put32(&out, 0);
+    kafka_send(env, event->from, KAFKA_INIT_PRODUCER_ID_RESPONSE, &out);
+}

@@ -1,0 +1,115 @@
+/* Leaders propose changes of their in-sync replicas to the controller: one request at a time, with
+ * all pending changes.
+ *
+ *     AlterPartition          broker 4 | broker epoch 8 | (partition 4 | leader epoch 4 |
+ *                             partition epoch 4 | ISR 8 | broker epoch 8 of each member)...
+ *     AlterPartitionResponse  error 4 | (partition 4 | error 4 | leader epoch 4 |
+ *                             partition epoch 4 | ISR 8)...
+ */
+#include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/settings.h"
+
+#define REQUEST_BYTES 8192
+#define RETRY_NS (50 * SIM_MS)
+
+void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env)
+{
+    const struct kafka_around around = kafka_around(b, env);
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        struct kafka_slot *slot = kafka_slot(b, i);
+        if (slot && kafka_shrink_isr(&slot->replica, &around)) {
+            b->proposes = true;
+        }
+    }
+    sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK, kafka_ms(env, KAFKA_SET_LAG) / 2);
+}
+
+/* The broker epoch of a member, as the leader knows it; -1 if unknown. */
+static int64_t epoch_of(const struct kafka_broker *b, const struct kafka_replica *r, int32_t broker)
+{
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        if (r->replicas[i] == broker && broker != (int32_t)b->self) {
+            return r->followers[i].broker_epoch >= 0 ? r->followers[i].broker_epoch : -1;
+        }
+    }
+    return b->epoch;
+}
+
+static void put_proposal(struct kafka_out *out, const struct kafka_broker *b,
+                         const struct kafka_replica *r)
+{
+    kafka_put32(out, (int32_t)r->partition);
+    kafka_put32(out, r->leader_epoch);
+    kafka_put32(out, r->partition_epoch);
+    kafka_put64(out, (int64_t)r->pending_isr);
+    for (int32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        if (r->pending_isr & kafka_bit(i)) {
+            kafka_put64(out, epoch_of(b, r, i));
+        }
+    }
+}
+
+void kafka_propose(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    uint8_t bytes[REQUEST_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    uint32_t count = 0;
+    b->proposes = false;
+    kafka_put32(&out, (int32_t)b->self);
+    kafka_put64(&out, b->epoch);
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        const struct kafka_slot *slot = kafka_slot(b, i);
+        if (!slot || !slot->replica.pending || slot->replica.role != KAFKA_LEADER) {
+            continue;
+        }
+        if (out.capacity - out.size < 20 + 8 * KAFKA_REPLICAS_MAX) {
+            b->proposes = true; /* In the next request. */
+            break;
+        }
+        put_proposal(&out, b, &slot->replica);
+        count++;
+    }
+    if (count > 0) {
+        b->altering = true;
+        kafka_send(env, sim_group_member_of(env, group, b->controller), KAFKA_ALTER_PARTITION,
+                   &out);
+    }
+}
+
+static void take_answer(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
+                        struct kafka_in *in)
+{
+    const struct kafka_around around = kafka_around(b, env);
+    const int error = kafka_take32(in);
+    const int32_t leader_epoch = kafka_take32(in);
+    const int32_t partition_epoch = kafka_take32(in);
+    const kafka_set isr = (kafka_set)kafka_take64(in);
+    if (in->bad || !r->pending) {
+        return;
+    }
+    if (error) {
+        b->proposes = kafka_isr_refused(r, error) == KAFKA_RETRY || b->proposes;
+    } else if (leader_epoch == r->leader_epoch && partition_epoch >= r->partition_epoch) {
+        kafka_isr_committed(r, &around, isr, partition_epoch);
+        kafka_touch(b, env, r->partition);
+    }
+}
+
+void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    if (!b->altering) {
+        return;
+    }
+    if (kafka_take32(&in) != KAFKA_NONE) { /* Retry later. */
+        sim_timer_set(env, b->timers + KAFKA_TIMER_ALTER, RETRY_NS);
+        return;
+    }
+    while (kafka_left(&in) > 0 && !in.bad) {
+        struct kafka_replica none = {0};
+        struct kafka_slot *slot = kafka_slot(b, (uint32_t)kafka_take32(&in));
+        take_answer(b, env, slot ? &slot->replica : &none, &in);
+    }
+    b->altering = false;
+}

@@ -1,0 +1,120 @@
+/* A broker registers with the active controller, sends heartbeats, and shuts down cleanly. */
+#include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/settings.h"
+
+#define HASTE_NS (10 * SIM_MS) /* Between heartbeats until it has the metadata, */
+#define RETRY_NS (2 * SIM_S)   /* and between other failed attempts. */
+
+static void ask_controller(struct kafka_broker *b, struct sim_env *env, uint32_t message,
+                           const struct kafka_out *out)
+{
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    kafka_send(env, sim_group_member_of(env, group, b->controller), message, out);
+}
+
+static void beat_after(struct kafka_broker *b, struct sim_env *env, uint64_t delay_ns)
+{
+    sim_timer_set(env, b->timers + KAFKA_TIMER_HEARTBEAT, delay_ns);
+}
+
+void kafka_register(struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t bytes[20];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put32(&out, (int32_t)b->self);
+    kafka_put64(&out, (int64_t)b->incarnation);
+    kafka_put64(&out, b->previous_epoch);
+    ask_controller(b, env, KAFKA_BROKER_REGISTRATION, &out);
+    beat_after(b, env, RETRY_NS);
+}
+
+void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int error = kafka_take32(&in);
+    if (error == KAFKA_NONE && b->epoch < 0) {
+        b->epoch = kafka_take64(&in);
+        kafka_heartbeat(b, env);
+    }
+}
+
+void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t bytes[24];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    if (b->epoch < 0) {
+        kafka_register(b, env);
+        return;
+    }
+    kafka_put32(&out, (int32_t)b->self);
+    kafka_put64(&out, b->epoch);
+    kafka_put64(&out, b->observed);
+    kafka_put32(&out, (b->state == KAFKA_STARTING) | (b->state == KAFKA_STOPPING) << 1);
+    ask_controller(b, env, KAFKA_BROKER_HEARTBEAT, &out);
+    beat_after(b, env, RETRY_NS);
+}
+
+static void stop(struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t epoch[8];
+    sim_put64(epoch, (uint64_t)b->epoch);
+    kafka_save_watermarks(b, env);
+    (void)!sim_disk_write(env, KAFKA_FILE_SHUTDOWN, 0, epoch, sizeof epoch, (struct sim_label){0});
+    sim_disk_sync(env, 0);
+    b->state = KAFKA_STOPPED;
+    sim_exit(env);
+}
+
+void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int error = kafka_take32(&in);
+    const bool caught_up = kafka_take32(&in) != 0;
+    const bool fenced = kafka_take32(&in) != 0;
+    const bool may_stop = kafka_take32(&in) != 0;
+    if (error || in.bad) {
+        return; /* The timer is set. */
+    }
+    if (b->state == KAFKA_STOPPING) {
+        if (may_stop) {
+            stop(b, env);
+        } else {
+            beat_after(b, env, 50 * SIM_MS);
+        }
+    } else if (b->state == KAFKA_STARTING) {
+        if (caught_up && b->observed > b->epoch) {
+            b->state = KAFKA_FENCED;
+            kafka_take_roles(b, env);
+            kafka_heartbeat(b, env);
+        } else {
+            beat_after(b, env, HASTE_NS);
+        }
+    } else {
+        b->state = fenced ? KAFKA_FENCED : KAFKA_RUNNING;
+        beat_after(b, env, fenced ? HASTE_NS : kafka_ms(env, KAFKA_SET_HEARTBEAT));
+    }
+}
+
+void kafka_shut_down(struct kafka_broker *b, struct sim_env *env)
+{
+    if (b->state == KAFKA_RUNNING || b->state == KAFKA_FENCED) {
+        b->state = KAFKA_STOPPING;
+        kafka_heartbeat(b, env);
+    }
+}
+
+void kafka_ask_to_lead(struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t bytes[4];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put32(&out, (int32_t)b->self);
+    ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
+}
+
+void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which)
+{
+    uint8_t bytes[4];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put32(&out, (int32_t)which);
+    ask_controller(b, env, KAFKA_CREATE_TOPICS, &out);
+}

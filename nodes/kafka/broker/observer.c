@@ -1,0 +1,263 @@
+/* A broker follows the metadata log, and takes the roles that it assigns. */
+#include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/settings.h"
+
+#define TIMEOUT_NS (2 * SIM_S)
+#define BACKOFF_NS (20 * SIM_MS)
+
+/* ---- Fetching ------------------------------------------------------------------------------ */
+
+void kafka_observe(struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t bytes[28];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    kafka_put32(&out, -1);
+    kafka_put32(&out, -1);
+    kafka_put64(&out, b->observed);
+    kafka_put32(&out, b->observed_epoch);
+    kafka_put64(&out, b->observed);
+    kafka_send(env, sim_group_member_of(env, group, b->controller), KAFKA_FETCH_METADATA, &out);
+    b->observing = true;
+    sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, TIMEOUT_NS);
+}
+
+/* Try another controller, which may know the active one. */
+static void ask_another(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    b->controller = (b->controller + 1) % sim_group_size_of(env, group);
+}
+
+void kafka_observe_late(struct kafka_broker *b, struct sim_env *env)
+{
+    if (b->observing) {
+        ask_another(b, env);
+    }
+    kafka_observe(b, env);
+}
+
+void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
+{
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    if (node == sim_group_member_of(env, group, b->controller)) {
+        ask_another(b, env);
+        b->observing = false;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
+    }
+}
+
+/* A new active controller has got no heartbeats or proposals yet: send them again. */
+static void controller_found(struct kafka_broker *b, struct sim_env *env, uint32_t place,
+                             int32_t epoch)
+{
+    if (place == b->controller && epoch == b->quorum_epoch) {
+        return;
+    }
+    b->controller = place;
+    b->quorum_epoch = epoch;
+    b->proposes = b->proposes || b->altering;
+    b->altering = false;
+    kafka_heartbeat(b, env);
+}
+
+/* ---- Roles --------------------------------------------------------------------------------- */
+
+static int64_t saved_watermark(struct sim_env *env, uint32_t partition)
+{
+    uint32_t size_bytes = 0;
+    const uint8_t *bytes = sim_disk_read(env, KAFKA_FILE_WATERMARKS, 0, &size_bytes);
+    return bytes && 8 * partition + 8 <= size_bytes ? (int64_t)sim_get64(bytes + 8 * partition) : 0;
+}
+
+void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint32_t size_bytes = 8 * b->image.partition_count;
+    uint8_t *bytes = size_bytes > 0 ? sim_alloc(env, size_bytes) : NULL;
+    for (uint32_t i = 0; bytes && i < b->image.partition_count; i++) {
+        const struct kafka_slot *slot = kafka_slot(b, i);
+        sim_put64(bytes + 8 * i, slot ? (uint64_t)slot->replica.log.hw : 0);
+    }
+    if (bytes) {
+        (void)!sim_disk_write(env, KAFKA_FILE_WATERMARKS, 0, bytes, size_bytes,
+                              (struct sim_label){0});
+        sim_release(env, bytes);
+    }
+    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
+}
+
+/* The replica of a partition that is assigned to this broker. */
+static struct kafka_slot *open_slot(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
+    struct kafka_slot *slot = kafka_slot(b, partition);
+    if (slot || !kafka_grow(env, &b->slots, &b->slot_capacity, partition, sizeof *b->slots)) {
+        return slot;
+    }
+    slot = sim_alloc(env, sizeof *slot);
+    if (slot) {
+        struct kafka_log *log = &slot->replica.log;
+        b->slots[partition] = slot;
+        kafka_replica_init(&slot->replica, partition);
+        kafka_log_load(log, env, KAFKA_FILE_LOGS + KAFKA_LOG_FILES * partition);
+        log->hw = saved_watermark(env, partition);
+        log->hw = log->hw < log->start ? log->start : log->hw > log->leo ? log->leo : log->hw;
+    }
+    return slot;
+}
+
+/* Report the log of a new leader to the checks. */
+static void tell_leader(const struct kafka_replica *r, struct sim_env *env, bool unclean)
+{
+    for (uint32_t i = 0; i < r->log.epochs.count; i++) {
+        const struct kafka_epoch *e = &r->log.epochs.list[i];
+        sim_tell(env, KAFKA_TELL_EPOCH,
+                 (uint64_t[]){r->partition, (uint64_t)e->epoch, (uint64_t)e->start}, 3);
+    }
+    sim_tell(env, KAFKA_TELL_LEADER,
+             (uint64_t[]){r->partition, (uint64_t)r->leader_epoch, (uint64_t)r->log.leo, unclean},
+             4);
+}
+
+static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
+    const struct kafka_partition_info *info = &b->image.partitions[partition];
+    const struct kafka_around around = kafka_around(b, env);
+    if (!(kafka_partition_replicas(info) & kafka_bit((int32_t)b->self))) {
+        return;
+    }
+    struct kafka_slot *slot = open_slot(b, env, partition);
+    if (!slot) {
+        return;
+    }
+    struct kafka_replica *r = &slot->replica;
+    const int32_t before = r->leader_epoch;
+    const bool led = r->role == KAFKA_LEADER;
+    if (r->role != KAFKA_LEADER && kafka_has_bug(b->bugs, KAFKA_M48_NO_SEQUENCES_AFTER_FAILOVER)) {
+        kafka_sequences_release(&r->log.producers, env);
+    }
+    bool restart = false;
+    if (info->leader == (int32_t)b->self) {
+        if (kafka_become_leader(r, env, &around, info) && info->leader_epoch > before) {
+            tell_leader(r, env, info->recovering);
+        }
+    } else if (kafka_become_follower(r, env, info, &restart) && restart) {
+        slot->stopped = false;
+        slot->fetch_after_ns = 0;
+        if (kafka_has_bug(b->bugs, KAFKA_M01_TRUNCATE_TO_HW)) {
+            kafka_log_truncate(&r->log, env, r->log.hw);
+        }
+        if (info->leader >= 0) {
+            kafka_fetch_from(b, env, (uint32_t)info->leader);
+        }
+    }
+    const bool leads = r->role == KAFKA_LEADER;
+    if (leads != led || (leads && r->leader_epoch > before)) {
+        kafka_groups_lead(b, env, partition, leads);
+        kafka_transactions_lead(b, env, partition, leads);
+    }
+    kafka_touch(b, env, partition);
+}
+
+static void count_leaders(const struct kafka_broker *b, struct sim_env *env)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        count += b->image.partitions[i].leader == (int32_t)b->self;
+    }
+    sim_publish(env, KAFKA_BROKER_LEADS, count);
+}
+
+void kafka_take_roles(struct kafka_broker *b, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        take_role(b, env, i);
+    }
+    count_leaders(b, env);
+}
+
+/* Its min.insync.replicas may have changed. */
+static void topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number)
+{
+    const struct kafka_topic *topic = &b->image.topics[number];
+    for (uint32_t i = 0; i < topic->partitions; i++) {
+        struct kafka_slot *slot = kafka_slot(b, topic->first + i);
+        if (slot) {
+            slot->replica.min_isr =
+                kafka_effective_min_isr(&b->image, &b->image.partitions[topic->first + i]);
+            kafka_touch(b, env, topic->first + i);
+        }
+    }
+}
+
+/* ---- Records ------------------------------------------------------------------------------- */
+
+/* A broker that has registered anew has closed its connections. */
+static void broker_restarted(struct kafka_broker *b, struct sim_env *env, uint32_t broker)
+{
+    b->fetchers[broker].waiting = false;
+    kafka_fetch_from(b, env, broker);
+}
+
+static void take_records(struct kafka_broker *b, struct sim_env *env, struct kafka_in *in)
+{
+    uint32_t changed = 0;
+    while (kafka_left(in) > 0) {
+        const int32_t epoch = kafka_take32(in);
+        const uint32_t size_bytes = (uint32_t)kafka_take32(in);
+        const uint8_t *bytes = kafka_take_bytes(in, size_bytes);
+        if (!bytes) {
+            break;
+        }
+        const struct kafka_change change =
+            kafka_image_apply(&b->image, env, b->observed++, bytes, size_bytes);
+        b->observed_epoch = epoch;
+        if (b->state == KAFKA_STARTING) {
+            continue; /* Roles change only once the initial metadata is complete. */
+        }
+        if (change.record == KAFKA_RECORD_PARTITION &&
+            kafka_grow(env, &b->changed, &b->changed_capacity, changed, sizeof *b->changed)) {
+            b->changed[changed++] = change.number;
+        } else if (change.record == KAFKA_RECORD_TOPIC) {
+            topic_changed(b, env, change.number);
+        } else if (change.registers && change.number != b->self) {
+            broker_restarted(b, env, change.number);
+        }
+    }
+    /* If several changes arrive at once, only the last one matters. */
+    for (uint32_t i = 0; i < changed; i++) {
+        take_role(b, env, b->changed[i]);
+    }
+    if (changed > 0) {
+        count_leaders(b, env);
+    }
+}
+
+void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int error = kafka_take32(&in);
+    const int32_t epoch = kafka_take32(&in);
+    const int32_t leader = kafka_take32(&in);
+    (void)kafka_take64(&in); /* The high watermark, which is not needed: an observer gets only
+                              * committed records. */
+    const int64_t offset = kafka_take64(&in);
+    (void)kafka_take32(&in);
+    (void)kafka_take64(&in);
+    if (in.bad || epoch < b->quorum_epoch || leader >= (int32_t)sim_group_size_of(env, group)) {
+        return;
+    }
+    if (leader >= 0) {
+        controller_found(b, env, (uint32_t)leader, epoch);
+    }
+    if (error) {
+        if (leader < 0) {
+            ask_another(b, env);
+        }
+        b->observing = false;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
+    } else if (offset == b->observed) {
+        take_records(b, env, &in);
+        kafka_observe(b, env);
+    }
+}

@@ -1,0 +1,218 @@
+/* A leader takes records from producers. With acks=all the answer waits until every in-sync replica
+ * has fetched them, but not for any disk.
+ *
+ *     Produce          number 4 | acks 4 | timeout ms 4 | (partition 4 | batch)...
+ *     ProduceResponse  number 4 | (partition 4 | error 4 | leader epoch 4 | base offset 8)...
+ *
+ * With acks=0 there is an answer only after an error, and it has no partitions: it stands for the
+ * connection that Kafka closes then. */
+#include "nodes/kafka/broker/broker.h"
+
+#define PART_BYTES 20
+
+static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
+                   int32_t number, const struct kafka_produced *parts, uint32_t count)
+{
+    struct kafka_out out = {.capacity = 4 + PART_BYTES * count};
+    out.bytes = sim_alloc(env, out.capacity);
+    if (!out.bytes) {
+        return;
+    }
+    kafka_put32(&out, number);
+    for (uint32_t i = 0; i < count; i++) {
+        kafka_put32(&out, (int32_t)parts[i].partition);
+        kafka_put32(&out, parts[i].error);
+        kafka_put32(&out, parts[i].epoch);
+        kafka_put64(&out, parts[i].base);
+    }
+    kafka_tell_broker(b, env, node, message + 1, &out);
+    sim_release(env, out.bytes);
+}
+
+/* ---- Appending ----------------------------------------------------------------------------- */
+
+/* The offset of a duplicate batch, which the log already has, or -1. */
+static int64_t check_sequence(const struct kafka_broker *b, struct kafka_replica *r,
+                              struct sim_env *env, const struct kafka_batch *batch, int32_t *error)
+{
+    int64_t duplicate = -1;
+    const struct kafka_sequence *known =
+        batch->producer >= 0 ? kafka_sequence_of(&r->log.producers, env, batch->producer) : NULL;
+    if (known) {
+        struct kafka_sequence s = *known;
+        if (kafka_has_bug(b->bugs, KAFKA_M48_WINDOW_OF_ONE) && s.kept > 1) {
+            s.sent[0] = s.sent[s.kept - 1];
+            s.kept = 1;
+        }
+        *error = kafka_sequence_check(&s, batch, &duplicate);
+    }
+    return duplicate;
+}
+
+/* May the coordinator end a transaction here? */
+static int32_t check_marker(const struct kafka_broker *b, struct kafka_replica *r,
+                            struct sim_env *env, const struct kafka_batch *marker)
+{
+    const struct kafka_sequence *known =
+        kafka_sequence_of(&r->log.producers, env, marker->producer);
+    struct kafka_sequence s = known ? *known : (struct kafka_sequence){0};
+    const uint32_t version = kafka_has_bug(b->bugs, KAFKA_M44_ABORT_WITHOUT_BUMP)
+                                 ? 1
+                                 : (uint32_t)sim_setting(env, KAFKA_SET_TXN_VERSION);
+    const int32_t error =
+        kafka_sequence_mark(&s, marker->producer_epoch, marker->sequence, version);
+    if (known && !error && known->open_from >= 0) {
+        sim_tell(env, KAFKA_TELL_MARKER,
+                 (uint64_t[]){r->partition, (uint64_t)marker->producer, (uint64_t)known->open_from,
+                              (uint64_t)r->log.leo, kafka_batch_value(marker, 0)},
+                 5);
+    }
+    return error;
+}
+
+static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_batch *batch,
+                   bool acks_all, struct kafka_produced *part)
+{
+    struct kafka_slot *slot = kafka_slot(b, part->partition);
+    if (!slot) {
+        part->error = KAFKA_NOT_LEADER_OR_FOLLOWER;
+        return;
+    }
+    struct kafka_replica *r = &slot->replica;
+    const struct kafka_around around = kafka_around(b, env);
+    part->error = kafka_may_append(r, acks_all);
+    part->epoch = r->leader_epoch;
+    if (part->error) {
+        return;
+    }
+    if (batch->flags & KAFKA_BATCH_CONTROL) {
+        part->error = check_marker(b, r, env, batch);
+    } else {
+        part->base = check_sequence(b, r, env, batch, &part->error);
+    }
+    if (!part->error && part->base < 0) {
+        batch->base = r->log.leo;
+        batch->epoch = r->leader_epoch;
+        if (kafka_log_append(&r->log, env, batch) != SIM_OK) {
+            part->error = KAFKA_KAFKA_STORAGE_ERROR;
+            return;
+        }
+        part->base = batch->base;
+    }
+    if (!part->error) { /* Also for a duplicate: the ISR may be this broker alone by now. */
+        (void)kafka_advance_hw(r, &around);
+        kafka_touch(b, env, part->partition);
+    }
+    if (part->base >= 0) {
+        part->epoch = kafka_epochs_at(&r->log.epochs, part->base); /* A duplicate's may be older. */
+    }
+    part->required = acks_all && !part->error ? part->base + batch->count : 0;
+}
+
+/* ---- Waiting ------------------------------------------------------------------------------- */
+
+/* True if no part of the request is waiting. */
+static bool is_settled(const struct kafka_broker *b, struct kafka_produce_wait *wait, bool late)
+{
+    bool settled = true;
+    for (uint32_t i = 0; i < wait->count; i++) {
+        struct kafka_produced *part = &wait->parts[i];
+        enum kafka_error error = KAFKA_NONE;
+        if (part->required > 0 &&
+            (kafka_is_acked(&kafka_slot(b, part->partition)->replica, part->required, &error) ||
+             late)) {
+            part->error = late && !error ? KAFKA_REQUEST_TIMED_OUT : error;
+            part->required = 0;
+        }
+        settled = settled && part->required == 0;
+    }
+    return settled;
+}
+
+/* Takes ownership of the parts. */
+static void wait_for_replicas(struct kafka_broker *b, struct sim_env *env,
+                              const struct kafka_produce_wait *wait)
+{
+    if (!kafka_grow(env, &b->produce_waits, &b->produce_wait_capacity, b->produce_wait_count,
+                    sizeof *b->produce_waits)) {
+        sim_release(env, wait->parts);
+        return;
+    }
+    b->produce_waits[b->produce_wait_count++] = *wait;
+    if (b->produce_wait_count == 1) {
+        sim_timer_set(env, b->timers + KAFKA_TIMER_PRODUCE_WAITS,
+                      wait->deadline_ns - sim_monotonic_ns(env));
+    }
+}
+
+void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    uint64_t next_ns = SIM_NEVER;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < b->produce_wait_count; i++) {
+        struct kafka_produce_wait *wait = &b->produce_waits[i];
+        if (is_settled(b, wait, now_ns >= wait->deadline_ns)) {
+            answer(b, env, wait->node, wait->message, wait->number, wait->parts, wait->count);
+            sim_release(env, wait->parts);
+        } else {
+            next_ns = wait->deadline_ns < next_ns ? wait->deadline_ns : next_ns;
+            b->produce_waits[kept++] = *wait;
+        }
+    }
+    b->produce_wait_count = kept;
+    if (kept > 0) {
+        sim_timer_set(env, b->timers + KAFKA_TIMER_PRODUCE_WAITS, next_ns - now_ns);
+    }
+}
+
+/* Append the batches of a request. True if some must wait for other replicas. */
+static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct kafka_in *in,
+                       bool acks_all, struct kafka_produce_wait *wait)
+{
+    uint32_t capacity = 0;
+    bool waits = false;
+    while (kafka_left(in) > 0 &&
+           kafka_grow(env, &wait->parts, &capacity, wait->count, sizeof *wait->parts)) {
+        struct kafka_batch batch;
+        struct kafka_produced *part = &wait->parts[wait->count++];
+        *part = (struct kafka_produced){.partition = (uint32_t)kafka_take32(in), .base = -1};
+        if (!kafka_batch_read(in, &batch)) {
+            part->error = KAFKA_CORRUPT_MESSAGE;
+            break;
+        }
+        append(b, env, &batch, acks_all, part);
+        waits = waits || part->required > 0;
+    }
+    return waits;
+}
+
+static bool has_failed(const struct kafka_produce_wait *wait)
+{
+    bool failed = false;
+    for (uint32_t i = 0; i < wait->count; i++) {
+        failed = failed || wait->parts[i].error;
+    }
+    return failed;
+}
+
+void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    struct kafka_produce_wait wait = {.node = event->from, .message = event->message_kind};
+    wait.number = kafka_take32(&in);
+    const int32_t acks = kafka_take32(&in);
+    wait.deadline_ns = sim_monotonic_ns(env) + (uint32_t)kafka_take32(&in) * SIM_MS;
+    const bool waits = take_parts(b, env, &in, acks < 0, &wait);
+    if (acks != 0 && waits) {
+        kafka_touch(b, env, wait.parts[0].partition); /* Checked at the end of this event. */
+        wait_for_replicas(b, env, &wait);
+        return;
+    }
+    if (acks != 0) {
+        answer(b, env, wait.node, wait.message, wait.number, wait.parts, wait.count);
+    } else if (has_failed(&wait)) {
+        answer(b, env, wait.node, wait.message, wait.number, NULL, 0);
+    }
+    sim_release(env, wait.parts);
+}

@@ -1,0 +1,338 @@
+#include "nodes/kafka/broker/replica.h"
+
+void kafka_replica_init(struct kafka_replica *r, uint32_t partition)
+{
+    *r = (struct kafka_replica){
+        .partition = partition, .leader = -1, .leader_epoch = -1, .partition_epoch = -1};
+}
+
+/* ---- Roles --------------------------------------------------------------------------------- */
+
+/* A new leader's initial state of a follower: members of the ISR count as caught up, and have
+ * replica.lag.time.max.ms to send a fetch. */
+static void reset_follower(struct kafka_follower *f, bool was_leader, bool in_isr,
+                           int64_t epoch_start, uint64_t now_ns)
+{
+    const uint64_t caught_up_ns = in_isr ? now_ns : 0;
+    if (was_leader) {
+        f->leader_leo = epoch_start;
+        f->fetched_ns = f->caught_up_ns = caught_up_ns;
+    } else {
+        *f = (struct kafka_follower){.leo = -1,
+                                     .leader_leo = -1,
+                                     .caught_up_ns = caught_up_ns,
+                                     .broker_epoch = KAFKA_EPOCH_UNSET};
+    }
+}
+
+static void begin_epoch(struct kafka_replica *r, struct sim_env *env,
+                        const struct kafka_around *around, const struct kafka_partition_info *info)
+{
+    const bool was_leader = r->role == KAFKA_LEADER && r->followers;
+    if (!r->followers) {
+        r->followers = sim_alloc(env, KAFKA_REPLICAS_MAX * sizeof *r->followers);
+    }
+    r->epoch_start = r->log.leo;
+    kafka_log_begin_epoch(&r->log, env, info->leader_epoch);
+    for (uint32_t i = 0; r->followers && i < info->replica_count; i++) {
+        reset_follower(&r->followers[i], was_leader, info->isr & kafka_bit(info->replicas[i]),
+                       r->epoch_start, around->now_ns);
+    }
+}
+
+static void adopt(struct kafka_replica *r, const struct kafka_partition_info *info)
+{
+    r->leader = info->leader;
+    r->leader_epoch = info->leader_epoch;
+    r->partition_epoch = info->partition_epoch;
+    r->pending = KAFKA_ISR_COMMITTED;
+}
+
+bool kafka_become_leader(struct kafka_replica *r, struct sim_env *env,
+                         const struct kafka_around *around, const struct kafka_partition_info *info)
+{
+    if (info->partition_epoch < r->partition_epoch) {
+        return false;
+    }
+    r->replica_count = info->replica_count;
+    memcpy(r->replicas, info->replicas, sizeof r->replicas);
+    r->min_isr = kafka_effective_min_isr(around->image, info);
+    if (info->leader_epoch > r->leader_epoch) {
+        begin_epoch(r, env, around, info);
+    }
+    adopt(r, info);
+    r->role = KAFKA_LEADER;
+    r->isr = info->isr;
+    (void)kafka_advance_hw(r, around);
+    return true;
+}
+
+bool kafka_become_follower(struct kafka_replica *r, struct sim_env *env,
+                           const struct kafka_partition_info *info, bool *restart)
+{
+    if (info->partition_epoch < r->partition_epoch) {
+        return false;
+    }
+    /* Also under the same leader: it may have missed epochs in between (KAFKA-7164). */
+    *restart = info->leader_epoch > r->leader_epoch;
+    adopt(r, info);
+    r->role = KAFKA_FOLLOWER;
+    r->isr = 0;
+    sim_release(env, r->followers);
+    r->followers = NULL;
+    return true;
+}
+
+/* ---- In-sync replicas ---------------------------------------------------------------------- */
+
+kafka_set kafka_maximal_isr(const struct kafka_replica *r)
+{
+    return r->pending == KAFKA_ISR_EXPANDS ? r->isr | r->pending_isr : r->isr;
+}
+
+static bool is_caught_up(const struct kafka_replica *r, const struct kafka_around *around,
+                         const struct kafka_follower *f)
+{
+    return f->leo == r->log.leo || around->now_ns - f->caught_up_ns <= around->lag_ns;
+}
+
+/* May the follower join the ISR, according to this broker's metadata? */
+static bool is_eligible(const struct kafka_around *around, const struct kafka_follower *f,
+                        int32_t broker)
+{
+    const struct kafka_broker_info *info = &around->image->brokers[broker];
+    return info->epoch >= 0 && !info->fenced && !info->leaving &&
+           (f->broker_epoch == -1 || f->broker_epoch == info->epoch);
+}
+
+/* The replicas that must have a record before it is committed. */
+static kafka_set counted(const struct kafka_replica *r, uint64_t bugs)
+{
+    if (kafka_has_bug(bugs, KAFKA_M19_OPTIMISTIC_SHRINK) && r->pending == KAFKA_ISR_SHRINKS) {
+        return r->pending_isr;
+    }
+    return kafka_maximal_isr(r);
+}
+
+bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around)
+{
+    const kafka_set maximal = counted(r, around->bugs);
+    int64_t hw = r->log.leo;
+    if (r->role != KAFKA_LEADER || (kafka_set_size(r->isr) < r->min_isr &&
+                                    !kafka_has_bug(around->bugs, KAFKA_M16_HW_BELOW_MIN_ISR))) {
+        return false;
+    }
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        const struct kafka_follower *f = &r->followers[i];
+        const int32_t broker = r->replicas[i];
+        if (broker == around->self || f->leo >= hw) {
+            continue;
+        }
+        /* Wait for a follower that is about to join; otherwise it might never catch up. */
+        if ((maximal & kafka_bit(broker)) ||
+            (is_caught_up(r, around, f) && is_eligible(around, f, broker))) {
+            hw = f->leo;
+        }
+    }
+    if (hw <= r->log.hw) {
+        return false;
+    }
+    r->log.hw = hw;
+    return true;
+}
+
+enum kafka_error kafka_may_append(const struct kafka_replica *r, bool acks_all)
+{
+    if (r->role != KAFKA_LEADER) {
+        return KAFKA_NOT_LEADER_OR_FOLLOWER;
+    }
+    return acks_all && kafka_set_size(r->isr) < r->min_isr ? KAFKA_NOT_ENOUGH_REPLICAS : KAFKA_NONE;
+}
+
+bool kafka_is_acked(const struct kafka_replica *r, int64_t required, enum kafka_error *error)
+{
+    *error = KAFKA_NONE;
+    if (r->role != KAFKA_LEADER) {
+        *error = KAFKA_NOT_LEADER_OR_FOLLOWER;
+        return true;
+    }
+    if (r->log.hw < required) {
+        return false;
+    }
+    if (kafka_set_size(kafka_maximal_isr(r)) < r->min_isr) {
+        *error = KAFKA_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+    }
+    return true;
+}
+
+enum kafka_error kafka_latest_offset(const struct kafka_replica *r, bool client, int64_t *offset)
+{
+    *offset = client ? r->log.hw : r->log.leo;
+    if (r->role != KAFKA_LEADER) {
+        return KAFKA_NOT_LEADER_OR_FOLLOWER;
+    }
+    return client && r->epoch_start > r->log.hw ? KAFKA_OFFSET_NOT_AVAILABLE : KAFKA_NONE;
+}
+
+kafka_set kafka_shrink_isr(struct kafka_replica *r, const struct kafka_around *around)
+{
+    kafka_set late = 0;
+    for (uint32_t i = 0; r->role == KAFKA_LEADER && !r->pending && i < r->replica_count; i++) {
+        const kafka_set bit = kafka_bit(r->replicas[i]);
+        if (r->replicas[i] != around->self && (r->isr & bit) &&
+            !is_caught_up(r, around, &r->followers[i])) {
+            late |= bit;
+        }
+    }
+    if (late) {
+        r->pending = KAFKA_ISR_SHRINKS;
+        r->pending_isr = r->isr & ~late;
+    }
+    return late;
+}
+
+static struct kafka_follower *follower_of(const struct kafka_replica *r, int32_t broker)
+{
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        if (r->replicas[i] == broker) {
+            return &r->followers[i];
+        }
+    }
+    return NULL;
+}
+
+bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around, int32_t follower)
+{
+    const struct kafka_follower *f = follower_of(r, follower);
+    /* A new leader's high watermark may be too low, so the follower must also reach the start of
+     * the leader's epoch (KAFKA-7128). */
+    if (!f || r->pending || (r->isr & kafka_bit(follower)) || f->leo < r->log.hw ||
+        f->leo < r->epoch_start || !is_eligible(around, f, follower)) {
+        return false;
+    }
+    r->pending = KAFKA_ISR_EXPANDS;
+    r->pending_isr = r->isr | kafka_bit(follower);
+    return true;
+}
+
+void kafka_isr_committed(struct kafka_replica *r, const struct kafka_around *around, kafka_set isr,
+                         int32_t partition_epoch)
+{
+    r->isr = isr;
+    r->pending = KAFKA_ISR_COMMITTED;
+    r->partition_epoch = partition_epoch;
+    (void)kafka_advance_hw(r, around);
+}
+
+enum kafka_refused kafka_isr_refused(struct kafka_replica *r, int error)
+{
+    switch (error) {
+    case KAFKA_INELIGIBLE_REPLICA:
+    case KAFKA_OPERATION_NOT_ATTEMPTED:
+        r->pending = KAFKA_ISR_COMMITTED;
+        return KAFKA_REVERT;
+    case KAFKA_UNKNOWN_TOPIC_OR_PARTITION:
+    case KAFKA_UNKNOWN_TOPIC_ID:
+    case KAFKA_FENCED_LEADER_EPOCH:
+    case KAFKA_INVALID_UPDATE_VERSION:
+    case KAFKA_INVALID_REQUEST:
+    case KAFKA_NEW_LEADER_ELECTED:
+        return KAFKA_WAIT;
+    default:
+        return KAFKA_RETRY;
+    }
+}
+
+/* ---- Fetches ------------------------------------------------------------------------------- */
+
+static int check_epoch(const struct kafka_replica *r, const struct kafka_fetch *fetch)
+{
+    if (fetch->leader_epoch >= 0 && fetch->leader_epoch != r->leader_epoch) {
+        return fetch->leader_epoch < r->leader_epoch ? KAFKA_FENCED_LEADER_EPOCH
+                                                     : KAFKA_UNKNOWN_LEADER_EPOCH;
+    }
+    if (r->role != KAFKA_LEADER) {
+        return KAFKA_NOT_LEADER_OR_FOLLOWER;
+    }
+    if (fetch->replica >= 0 && !follower_of(r, fetch->replica)) {
+        return fetch->leader_epoch >= 0 ? KAFKA_UNKNOWN_LEADER_EPOCH : KAFKA_NOT_LEADER_OR_FOLLOWER;
+    }
+    return KAFKA_NONE;
+}
+
+static void record_fetch(struct kafka_replica *r, const struct kafka_around *around,
+                         const struct kafka_fetch *fetch)
+{
+    struct kafka_follower *f = follower_of(r, fetch->replica);
+    const int64_t old = f->leo;
+    if (fetch->offset >= r->log.leo) {
+        f->caught_up_ns = around->now_ns;
+    } else if (fetch->offset >= f->leader_leo && f->fetched_ns > f->caught_up_ns) {
+        f->caught_up_ns = f->fetched_ns; /* It has all that existed at its previous fetch. */
+    }
+    f->leo = fetch->offset;
+    f->leader_leo = r->log.leo > f->leader_leo ? r->log.leo : f->leader_leo;
+    f->fetched_ns = around->now_ns;
+    f->broker_epoch = fetch->broker_epoch;
+    (void)kafka_expand_isr(r, around, fetch->replica);
+    if (f->leo != old) {
+        (void)kafka_advance_hw(r, around);
+    }
+}
+
+struct kafka_fetched kafka_fetch_check(struct kafka_replica *r, const struct kafka_around *around,
+                                       const struct kafka_fetch *fetch)
+{
+    struct kafka_fetched result = {.error = check_epoch(r, fetch), .diverging = {-1, -1}};
+    if (result.error) {
+        return result;
+    }
+    if (fetch->last_epoch >= 0) {
+        const struct kafka_epoch_end end =
+            kafka_epochs_end_of(&r->log.epochs, fetch->last_epoch, r->log.leo);
+        if (end.epoch < 0 || fetch->offset < r->log.start) {
+            result.error = KAFKA_OFFSET_OUT_OF_RANGE;
+            return result;
+        }
+        const bool other =
+            end.epoch < fetch->last_epoch && !kafka_has_bug(around->bugs, KAFKA_M02_NO_FLOOR_EPOCH);
+        if (other || end.end < fetch->offset) {
+            result.diverging = end;
+            if (kafka_has_bug(around->bugs, KAFKA_M08_STATE_OF_DIVERGING) && fetch->replica >= 0) {
+                record_fetch(r, around, fetch);
+            } /* The state of a diverging follower stays unchanged. */
+            return result;
+        }
+    }
+    if (fetch->offset < r->log.start || fetch->offset > r->log.leo) {
+        result.error = KAFKA_OFFSET_OUT_OF_RANGE;
+    } else if (fetch->replica >= 0) {
+        if (fetch->broker_epoch != -1 &&
+            fetch->broker_epoch < around->image->brokers[fetch->replica].epoch) {
+            result.error = KAFKA_NOT_LEADER_OR_FOLLOWER; /* From before its restart (KIP-903). */
+        } else if (!fetch->waited) {
+            record_fetch(r, around, fetch);
+        }
+    }
+    return result;
+}
+
+/* ---- Followers ----------------------------------------------------------------------------- */
+
+static int64_t least(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+void kafka_truncate_to_leader(struct kafka_log *log, struct sim_env *env,
+                              struct kafka_epoch_end diverging)
+{
+    const struct kafka_epoch_end own = kafka_epochs_end_of(&log->epochs, diverging.epoch, log->leo);
+    int64_t offset = least(own.end, log->leo);
+    if (own.epoch < 0) {
+        offset = least(diverging.end, log->leo);
+    } else if (own.epoch == diverging.epoch) {
+        offset = least(offset, diverging.end);
+    } /* Else the leader finds the next difference in the next fetch. */
+    kafka_log_truncate(log, env, offset);
+}

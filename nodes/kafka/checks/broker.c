@@ -1,0 +1,160 @@
+/* Logs, leaders, and whether every partition takes writes. */
+#include "nodes/kafka/checks/checks.h"
+
+#include <inttypes.h>
+
+#include "nodes/kafka/controller/controller.h"
+
+struct committed { /* By partition. */
+    int64_t end;   /* The highest watermark of any leader, */
+    int32_t epoch; /* and the epoch of the record before it. */
+};
+
+struct committed_kept {
+    struct kafka_lines lines;
+    struct committed *list;
+    uint32_t count;
+};
+
+static struct committed *committed_of(struct committed_kept *kept, struct sim_checker *checker,
+                                      uint32_t partition)
+{
+    if (partition >= kept->count) {
+        const uint32_t count = 2 * partition + 16;
+        struct committed *list = sim_checker_alloc(checker, count * sizeof *list);
+        if (!list) {
+            return NULL;
+        }
+        if (kept->count > 0) {
+            memcpy(list, kept->list, kept->count * sizeof *list);
+        }
+        kept->list = list;
+        kept->count = count;
+    }
+    return &kept->list[partition];
+}
+
+/* Report a leader that lacks committed records, unless the operator permitted its election. */
+static void judge_leader(struct committed_kept *kept, struct sim_checker *checker,
+                         const struct sim_told *told)
+{
+    const uint32_t partition = (uint32_t)told->words[0];
+    const int64_t end = (int64_t)told->words[2];
+    struct committed *c = committed_of(kept, checker, partition);
+    if (!c || c->end == 0) {
+        return;
+    }
+    const struct kafka_line *line = &kept->lines.list[partition];
+    const bool has = end >= c->end && kafka_line_at(line, c->end - 1) == c->epoch;
+    if (!told->words[3]) {
+        sim_checker_exercise(checker);
+        if (!has) {
+            sim_checker_violate(
+                checker, told->node,
+                "%s leads partition %" PRIu32 " in epoch %" PRIu64
+                " and lacks committed records: they end at offset %" PRId64 ", its log at %" PRId64,
+                sim_checker_name(checker, told->node), partition, told->words[1], c->end, end);
+        }
+    }
+    if (!has) {
+        *c = (struct committed){0}; /* Start anew after the loss. */
+    }
+}
+
+static void committed_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    struct committed_kept *kept = state;
+    if (kafka_lines_told(&kept->lines, checker, told)) {
+        judge_leader(kept, checker, told);
+    } else if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_COMMITTED) {
+        struct committed *c = committed_of(kept, checker, (uint32_t)told->words[0]);
+        if (c && (int64_t)told->words[2] > c->end) {
+            *c = (struct committed){(int64_t)told->words[2], (int32_t)told->words[3]};
+        }
+    }
+}
+
+static void leaders_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    if (told->kind != &kafka_broker_kind || told->tell != KAFKA_TELL_LEADER) {
+        return;
+    }
+    const uint64_t other = sim_checker_get(checker, told->words[0], told->words[1]);
+    sim_checker_exercise(checker);
+    if (other && other != told->node + 1) {
+        sim_checker_violate(checker, told->node,
+                            "%s and %s both lead partition %" PRIu64 " in epoch %" PRIu64,
+                            sim_checker_name(checker, (uint32_t)other - 1),
+                            sim_checker_name(checker, told->node), told->words[0], told->words[1]);
+    }
+    sim_checker_put(checker, told->words[0], told->words[1], told->node + 1);
+}
+
+/* ---- Writes at the end --------------------------------------------------------------------- */
+
+enum { OFFLINE, REFUSING };
+static const struct sim_figure writable_figures[] = {
+    [OFFLINE] = {"offline_partitions", "partitions without a leader at the end", false},
+    [REFUSING] = {"refusing_partitions",
+                  "partitions that refuse acks=all at the end: NOT_ENOUGH_REPLICAS", false}};
+
+/* The metadata of the most up-to-date controller. */
+static const struct kafka_image *metadata(const struct sim_checker *checker)
+{
+    const uint32_t group = (uint32_t)sim_checker_setting(checker, KAFKA_SET_CONTROLLERS);
+    const struct kafka_controller *best = NULL;
+    for (uint32_t i = 0; i < sim_checker_nodes_of(checker, group); i++) {
+        const struct kafka_controller *c =
+            sim_checker_state(checker, sim_checker_node_of(checker, group, i));
+        best = c && (!best || c->quorum.hw > best->quorum.hw) ? c : best;
+    }
+    return best ? &best->image : NULL;
+}
+
+/* Is the designated leader up, and does it lead? */
+static bool is_led(const struct sim_checker *checker, uint32_t partition, int32_t leader)
+{
+    const struct kafka_broker *b =
+        leader >= 0 ? sim_checker_state(checker, sim_checker_node(checker, (uint32_t)leader))
+                    : NULL;
+    const struct kafka_slot *slot = b ? kafka_slot(b, partition) : NULL;
+    return slot && slot->replica.role == KAFKA_LEADER;
+}
+
+static void writable_finish(void *state, struct sim_checker *checker)
+{
+    const struct kafka_image *image = metadata(checker);
+    uint64_t offline = 0;
+    uint64_t refusing = 0;
+    for (uint32_t i = 0; image && i < image->partition_count; i++) {
+        const struct kafka_partition_info *p = &image->partitions[i];
+        const bool led = is_led(checker, i, p->leader);
+        offline += !led;
+        refusing += led && kafka_set_size(p->isr) < kafka_effective_min_isr(image, p);
+        sim_checker_exercise(checker);
+    }
+    sim_checker_figure(checker, OFFLINE, offline);
+    sim_checker_figure(checker, REFUSING, refusing);
+    if (offline + refusing > 0) {
+        sim_checker_violate(checker, SIM_NOBODY,
+                            "%" PRIu64 " partitions have no leader, and %" PRIu64
+                            " refuse writes with acks=all",
+                            offline, refusing);
+    }
+}
+
+const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
+    {.name = "committed_kept",
+     .summary = "A partition's new leader has every record that an earlier leader committed, "
+                "unless its election was unclean.",
+     .state_bytes = sizeof(struct committed_kept),
+     .told = committed_told},
+    {.name = "one_leader_an_epoch",
+     .summary = "No two brokers lead a partition in the same leader epoch.",
+     .told = leaders_told},
+    {.name = "writable",
+     .summary = "At the end every partition has a leader that takes writes with acks=all.",
+     .finish = writable_finish,
+     .figures = writable_figures,
+     .figure_count = 2},
+};

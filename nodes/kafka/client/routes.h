@@ -1,0 +1,49 @@
+/* A client's metadata of its topic: the leader of each partition. Part of producers and
+ * consumers. */
+#ifndef NODES_KAFKA_CLIENT_ROUTES_H
+#define NODES_KAFKA_CLIENT_ROUTES_H
+
+#include "nodes/kafka/common/errors.h"
+#include "nodes/kafka/common/protocol.h"
+#include "nodes/kafka/common/wire.h"
+
+struct kafka_route {
+    int32_t leader; /* Place among the brokers; -1: unknown. */
+    int32_t epoch;
+};
+
+struct kafka_routes {
+    uint32_t brokers; /* The brokers' group. */
+    uint32_t topic;   /* The setting that names it. */
+    uint32_t timer;
+    uint64_t backoff_ns;
+    uint64_t age_ns; /* Always refresh the metadata after this time. */
+    bool asking;
+    uint32_t asked; /* The broker asked last. */
+    uint32_t first; /* Partitions are numbered over all topics. */
+    uint32_t count; /* 0: the topic is not known yet. */
+    struct kafka_route *list;
+};
+
+void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env);
+void kafka_routes_ask(struct kafka_routes *routes, struct sim_env *env); /* Now. */
+/* A route seems wrong: refresh the metadata after the backoff, unless a request is in flight. */
+void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env);
+/* Handle an event; true if the routes have changed. A closed connection also concerns the other
+ * parts of the node. */
+bool kafka_routes_event(struct kafka_routes *routes, struct sim_env *env,
+                        const struct sim_event *event);
+
+static inline uint32_t kafka_routes_node(const struct kafka_routes *routes,
+                                         const struct sim_env *env, uint32_t broker)
+{
+    return sim_group_member_of(env, routes->brokers, broker);
+}
+/* The place of a node among the brokers, or a number that is too large. */
+static inline uint32_t kafka_routes_place(const struct kafka_routes *routes,
+                                          const struct sim_env *env, uint32_t node)
+{
+    return node - sim_group_member_of(env, routes->brokers, 0);
+}
+
+#endif

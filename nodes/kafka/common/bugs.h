@@ -1,0 +1,51 @@
+/* Planted bugs, numbered as in a catalogue of real bugs in Kafka's releases. Each is a guarded line
+ * at the place of the original flaw; scenarios switch them on by name. */
+#ifndef NODES_KAFKA_COMMON_BUGS_H
+#define NODES_KAFKA_COMMON_BUGS_H
+
+#include "sim/node.h"
+
+enum kafka_broker_bug {
+    KAFKA_M01_TRUNCATE_TO_HW,
+    KAFKA_M02_NO_FLOOR_EPOCH,
+    KAFKA_M03_NO_EPOCH_IN_FETCH,
+    KAFKA_M07_EPOCH_TAIL_KEPT,
+    KAFKA_M08_STATE_OF_DIVERGING,
+    KAFKA_M16_HW_BELOW_MIN_ISR,
+    KAFKA_M19_OPTIMISTIC_SHRINK,
+    KAFKA_M42_READ_OPEN_TRANSACTIONS,
+    KAFKA_M44_ABORT_WITHOUT_BUMP,
+    KAFKA_M48_NO_SEQUENCES_AFTER_FAILOVER,
+    KAFKA_M48_WINDOW_OF_ONE,
+    KAFKA_M62_STALE_ANSWER,
+    KAFKA_BROKER_BUGS
+};
+
+enum kafka_controller_bug {
+    KAFKA_M32_NO_FSYNC,
+    KAFKA_M35_NO_CHECK_QUORUM,
+    KAFKA_M64_ELR_SURVIVES_MIN_ISR,
+    KAFKA_M65_DEAD_BROKER_FORGOTTEN,
+    KAFKA_CONTROLLER_BUGS
+};
+
+extern const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS];
+extern const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS];
+
+/* Is the bug in a set, which has a bit for each? */
+static inline bool kafka_has_bug(uint64_t bugs, uint32_t bug)
+{
+    return bugs >> bug & 1;
+}
+
+/* The set of active bugs, for a kind with `count` bugs. */
+static inline uint64_t kafka_bugs(const struct sim_env *env, uint32_t count)
+{
+    uint64_t bugs = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        bugs |= sim_bug(env, i) ? UINT64_C(1) << i : 0;
+    }
+    return bugs;
+}
+
+#endif

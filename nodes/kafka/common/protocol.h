@@ -1,0 +1,44 @@
+/* The requests that brokers, controllers and clients send to each other, by the names of Kafka's
+ * APIs.
+ *
+ * FetchMetadata is Kafka's Fetch of the topic __cluster_metadata; the separate name distinguishes
+ * it from the replication of data in faults and recordings. */
+#ifndef NODES_KAFKA_COMMON_PROTOCOL_H
+#define NODES_KAFKA_COMMON_PROTOCOL_H
+
+#include "sim/node.h"
+
+#define KAFKA_MESSAGES(M)                                                                          \
+    M(PRODUCE, "Produce")                                                                          \
+    M(FETCH, "Fetch")                                                                              \
+    M(LIST_OFFSETS, "ListOffsets")                                                                 \
+    M(METADATA, "Metadata")                                                                        \
+    M(INIT_PRODUCER_ID, "InitProducerId")                                                          \
+    M(FIND_COORDINATOR, "FindCoordinator")                                                         \
+    M(JOIN_GROUP, "JoinGroup")                                                                     \
+    M(SYNC_GROUP, "SyncGroup")                                                                     \
+    M(HEARTBEAT, "Heartbeat")                                                                      \
+    M(LEAVE_GROUP, "LeaveGroup")                                                                   \
+    M(OFFSET_COMMIT, "OffsetCommit")                                                               \
+    M(OFFSET_FETCH, "OffsetFetch")                                                                 \
+    M(ADD_PARTITIONS_TO_TXN, "AddPartitionsToTxn")                                                 \
+    M(END_TXN, "EndTxn")                                                                           \
+    M(WRITE_TXN_MARKERS, "WriteTxnMarkers")                                                        \
+    M(CREATE_TOPICS, "CreateTopics")                                                               \
+    M(BROKER_REGISTRATION, "BrokerRegistration")                                                   \
+    M(BROKER_HEARTBEAT, "BrokerHeartbeat")                                                         \
+    M(ALTER_PARTITION, "AlterPartition")                                                           \
+    M(ELECT_LEADERS, "ElectLeaders")                                                               \
+    M(FETCH_METADATA, "FetchMetadata")                                                             \
+    M(VOTE, "Vote")                                                                                \
+    M(BEGIN_QUORUM_EPOCH, "BeginQuorumEpoch")                                                      \
+    M(END_QUORUM_EPOCH, "EndQuorumEpoch")
+
+/* A request, and its answer: KAFKA_FETCH, KAFKA_FETCH_RESPONSE. */
+#define M(symbol, name) KAFKA_##symbol, KAFKA_##symbol##_RESPONSE,
+enum kafka_message { KAFKA_MESSAGES(M) KAFKA_MESSAGE_COUNT };
+#undef M
+
+extern const struct sim_protocol kafka_protocol;
+
+#endif

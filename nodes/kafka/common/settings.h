@@ -1,0 +1,30 @@
+/* Settings with Kafka's names, units and defaults (of 4.x). A name that ends in `.ms` is a number
+ * of milliseconds. */
+#ifndef NODES_KAFKA_COMMON_SETTINGS_H
+#define NODES_KAFKA_COMMON_SETTINGS_H
+
+#include "nodes/kafka/common/protocol.h"
+
+#define KAFKA_NUMBER(setting, default_value, least, text)                                          \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
+        .minimum = least, .maximum = INT32_MAX, .summary = text                                    \
+    }
+#define KAFKA_FLAG(setting, default_value, text)                                                   \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_BOOL, .standard = {default_value, default_value},     \
+        .maximum = 1, .summary = text                                                              \
+    }
+#define KAFKA_SERVERS(setting, text)                                                               \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1},                          \
+        .protocol = &kafka_protocol, .summary = text                                               \
+    }
+
+/* A setting in milliseconds, as nanoseconds. */
+static inline uint64_t kafka_ms(const struct sim_env *env, uint32_t setting)
+{
+    return (uint64_t)sim_setting(env, setting) * SIM_MS;
+}
+
+#endif

@@ -1,0 +1,327 @@
+#include "nodes/kafka/controller/controller.h"
+#include "nodes/kafka/common/settings.h"
+
+static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
+                                    [KAFKA_QUORUM_FOLLOWER] = "follower",
+                                    [KAFKA_PROSPECTIVE] = "prospective",
+                                    [KAFKA_CANDIDATE] = "candidate",
+                                    [KAFKA_QUORUM_LEADER] = "leader",
+                                    [KAFKA_RESIGNED] = "resigned",
+                                    NULL};
+
+static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
+    [KAFKA_CONTROLLER_ROLE] = {.name = "role", .values = roles},
+    [KAFKA_CONTROLLER_EPOCH] = {.name = "term"},
+    [KAFKA_CONTROLLER_BROKERS] = {.name = "active_brokers"},
+    [KAFKA_CONTROLLER_OFFLINE] = {.name = "offline_partitions"},
+    [KAFKA_CONTROLLER_UNDER_MIN_ISR] = {.name = "under_min_isr_partitions"}};
+
+static const struct sim_setting settings[KAFKA_CONTROLLER_SETTINGS] = {
+    [KAFKA_CONTROLLER_ELECTION_TIMEOUT] =
+        KAFKA_NUMBER("controller.quorum.election.timeout.ms", 1000, 1,
+                     "an election is tried again after this to twice this"),
+    [KAFKA_CONTROLLER_FETCH_TIMEOUT] =
+        KAFKA_NUMBER("controller.quorum.fetch.timeout.ms", 2000, 1,
+                     "a voter that cannot fetch for this long asks for votes; a leader that no "
+                     "majority fetches from for 1.5 times this resigns"),
+    [KAFKA_CONTROLLER_LINGER] =
+        KAFKA_NUMBER("controller.quorum.append.linger.ms", 25, 0,
+                     "records wait this long for others to be flushed with"),
+    [KAFKA_CONTROLLER_REQUEST_TIMEOUT] =
+        KAFKA_NUMBER("controller.quorum.request.timeout.ms", 2000, 1,
+                     "a request without an answer is sent again"),
+    [KAFKA_CONTROLLER_BACKOFF] =
+        KAFKA_NUMBER("controller.quorum.retry.backoff.ms", 20, 1, "pause after a refused request"),
+    [KAFKA_CONTROLLER_SESSION] =
+        KAFKA_NUMBER("broker.session.timeout.ms", 9000, 1,
+                     "a broker without a heartbeat for this long is fenced"),
+    [KAFKA_CONTROLLER_TOPICS] =
+        {.name = "topics",
+         .type = SIM_SETTING_TEXT,
+         .standard = {-1, -1},
+         .minimum = -1,
+         .summary = "topics to create once the brokers are there, as kafka-topics.sh takes them: "
+                    "--topic orders --partitions 3 --replication-factor 3"},
+    [KAFKA_CONTROLLER_PARTITIONS] =
+        KAFKA_NUMBER("num.partitions", 1, 1, "of a topic that does not say how many"),
+    [KAFKA_CONTROLLER_REPLICATION] =
+        KAFKA_NUMBER("default.replication.factor", 1, 1, "of a topic that does not say how many"),
+    [KAFKA_CONTROLLER_MIN_ISR] =
+        KAFKA_NUMBER("min.insync.replicas", 1, 1,
+                     "below so many in-sync replicas, writes with acks=all are refused"),
+    [KAFKA_CONTROLLER_UNCLEAN] =
+        KAFKA_FLAG("unclean.leader.election.enable", 0,
+                   "if no in-sync replica is left, one that lacks records may lead"),
+    [KAFKA_CONTROLLER_UNCLEAN_INTERVAL] =
+        KAFKA_NUMBER("unclean.leader.election.interval.ms", 300000, 1,
+                     "how often partitions without a leader are looked at"),
+    [KAFKA_CONTROLLER_REBALANCE] = KAFKA_FLAG("auto.leader.rebalance.enable", 1,
+                                              "leadership goes back to the preferred replicas"),
+    [KAFKA_CONTROLLER_REBALANCE_INTERVAL] = KAFKA_NUMBER("leader.imbalance.check.interval.seconds",
+                                                         300, 1, "how often that is looked at"),
+    [KAFKA_CONTROLLER_ELR] = KAFKA_NUMBER("eligible.leader.replicas.version", 1, 0,
+                                          "1: remember who left the ISR below min.insync.replicas "
+                                          "and may still lead (KIP-966)"),
+    [KAFKA_CONTROLLER_OFFSETS_PARTITIONS] =
+        KAFKA_NUMBER("offsets.topic.num.partitions", 50, 1, "of __consumer_offsets"),
+    [KAFKA_CONTROLLER_OFFSETS_REPLICATION] =
+        KAFKA_NUMBER("offsets.topic.replication.factor", 3, 1, "of __consumer_offsets"),
+    [KAFKA_CONTROLLER_TXN_PARTITIONS] =
+        KAFKA_NUMBER("transaction.state.log.num.partitions", 50, 1, "of __transaction_state"),
+    [KAFKA_CONTROLLER_TXN_REPLICATION] =
+        KAFKA_NUMBER("transaction.state.log.replication.factor", 3, 1, "of __transaction_state"),
+    [KAFKA_CONTROLLER_TXN_MIN_ISR] =
+        KAFKA_NUMBER("transaction.state.log.min.isr", 2, 1, "of __transaction_state"),
+};
+
+/* ---- Records and answers ------------------------------------------------------------------- */
+
+static void apply_until(struct kafka_controller *c, struct sim_env *env, int64_t end)
+{
+    for (; c->applied < end; c->applied++) {
+        const struct kafka_metalog_record record =
+            kafka_metalog_read(&c->quorum.log, env, c->applied);
+        if (!record.bytes) {
+            sim_fail(env, "The metadata log is damaged at offset %lld", (long long)c->applied);
+        }
+        (void)kafka_image_apply(&c->image, env, c->applied, record.bytes, record.size_bytes);
+    }
+}
+
+void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
+                            const struct kafka_out *record)
+{
+    assert(!record->full);
+    if (kafka_quorum_append(&c->quorum, env, record->bytes, record->size) >= 0) {
+        apply_until(c, env, c->quorum.log.end);
+    }
+}
+
+static void send(struct sim_env *env, uint32_t node, uint32_t message, const uint8_t *bytes,
+                 uint32_t size_bytes)
+{
+    sim_send_as(env, node, &kafka_protocol, message, bytes, size_bytes);
+}
+
+void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, uint32_t node,
+                             uint32_t message, const struct kafka_out *out)
+{
+    assert(!out->full);
+    if (c->quorum.hw >= c->quorum.log.end || !c->active) {
+        send(env, node, message, out->bytes, out->size);
+        return;
+    }
+    if (c->deferred_count == c->deferred_capacity) {
+        const uint32_t capacity = c->deferred_capacity ? 2 * c->deferred_capacity : 8;
+        struct kafka_deferred *grown = sim_alloc(env, capacity * sizeof *grown);
+        if (!grown) {
+            return;
+        }
+        if (c->deferred_count > 0) {
+            memcpy(grown, c->deferred, c->deferred_count * sizeof *grown);
+        }
+        sim_release(env, c->deferred);
+        c->deferred = grown;
+        c->deferred_capacity = capacity;
+    }
+    uint8_t *bytes = sim_alloc(env, out->size);
+    if (bytes) {
+        memcpy(bytes, out->bytes, out->size);
+        c->deferred[c->deferred_count++] =
+            (struct kafka_deferred){c->quorum.log.end, node, message, out->size, bytes};
+    }
+}
+
+/* Send the answers whose records are committed; a controller that is no longer active drops all. */
+static void settle_answers(struct kafka_controller *c, struct sim_env *env)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < c->deferred_count; i++) {
+        const struct kafka_deferred *d = &c->deferred[i];
+        if (c->active && d->offset > c->quorum.hw) {
+            c->deferred[kept++] = *d;
+            continue;
+        }
+        if (c->active) {
+            send(env, d->node, d->message, d->bytes, d->size_bytes);
+        }
+        sim_release(env, d->bytes);
+    }
+    c->deferred_count = kept;
+}
+
+/* ---- The active controller
+ * ---------------------------------------------------------------------------- */
+
+static void take_office(struct kafka_controller *c, struct sim_env *env)
+{
+    c->active = true;
+    apply_until(c, env, c->quorum.log.end);
+    kafka_sessions_begin(c, env);
+    kafka_configure_topics(c, env);
+    sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS,
+                  kafka_ms(env, KAFKA_CONTROLLER_SESSION) / 8);
+    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+    sim_timer_set(env, c->timers + KAFKA_TIMER_UNCLEAN,
+                  kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL));
+    sim_timer_set(env, c->timers + KAFKA_TIMER_REBALANCE,
+                  (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
+}
+
+/* Discard the image, because it contains changes that may never be committed. */
+static void lose_office(struct kafka_controller *c, struct sim_env *env)
+{
+    c->active = false;
+    for (uint32_t i = 0; i < KAFKA_CONTROLLER_TIMERS; i++) {
+        sim_timer_cancel(env, c->timers + i);
+    }
+    kafka_image_release(&c->image, env);
+    c->applied = 0;
+}
+
+static void publish(const struct kafka_controller *c, struct sim_env *env)
+{
+    uint32_t offline = 0;
+    uint32_t refusing = 0;
+    for (uint32_t i = 0; i < c->image.partition_count; i++) {
+        const struct kafka_partition_info *p = &c->image.partitions[i];
+        offline += p->leader < 0;
+        refusing +=
+            p->leader >= 0 && kafka_set_size(p->isr) < kafka_effective_min_isr(&c->image, p);
+    }
+    sim_publish(env, KAFKA_CONTROLLER_BROKERS, kafka_set_size(kafka_active_brokers(&c->image)));
+    sim_publish(env, KAFKA_CONTROLLER_OFFLINE, offline);
+    sim_publish(env, KAFKA_CONTROLLER_UNDER_MIN_ISR, refusing);
+}
+
+/* Common work after every event. */
+static void settle(struct kafka_controller *c, struct sim_env *env)
+{
+    const int64_t before = c->applied;
+    const bool leads = c->quorum.role == KAFKA_QUORUM_LEADER;
+    sim_publish(env, KAFKA_CONTROLLER_ROLE, c->quorum.role);
+    sim_publish(env, KAFKA_CONTROLLER_EPOCH, c->quorum.ballot.epoch);
+    if (leads && !c->active) {
+        take_office(c, env);
+    } else if (!leads && c->active) {
+        lose_office(c, env);
+    }
+    if (!c->active) {
+        apply_until(c, env, c->quorum.hw);
+    }
+    settle_answers(c, env);
+    if (c->applied != before) {
+        publish(c, env);
+    }
+}
+
+/* ---- Events -------------------------------------------------------------------------------- */
+
+static void timer_fired(struct kafka_controller *c, struct sim_env *env, uint32_t timer)
+{
+    switch (timer) {
+    case KAFKA_TIMER_SESSIONS:
+        kafka_sessions_check(c, env);
+        break;
+    case KAFKA_TIMER_TOPICS:
+        kafka_create_topics(c, env);
+        break;
+    case KAFKA_TIMER_UNCLEAN:
+        kafka_elect_all(c, env, KAFKA_ELECT_UNCLEAN);
+        sim_timer_set(env, c->timers + timer, kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL));
+        break;
+    case KAFKA_TIMER_REBALANCE:
+        if (sim_setting(env, KAFKA_CONTROLLER_REBALANCE)) {
+            kafka_elect_all(c, env, KAFKA_ELECT_PREFERRED);
+        }
+        sim_timer_set(env, c->timers + timer,
+                      (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
+        break;
+    default:
+        break;
+    }
+}
+
+/* Handle requests of brokers. Brokers that ask an inactive controller find the active one by their
+ * fetches. */
+static void broker_asks(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event)
+{
+    if (!c->active) {
+        uint8_t bytes[4];
+        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+        kafka_put32(&out, KAFKA_NOT_CONTROLLER);
+        send(env, event->from, event->message_kind + 1, bytes, out.size);
+        return;
+    }
+    switch (event->message_kind) {
+    case KAFKA_BROKER_REGISTRATION:
+        kafka_broker_registers(c, env, event);
+        break;
+    case KAFKA_BROKER_HEARTBEAT:
+        kafka_broker_beats(c, env, event);
+        break;
+    case KAFKA_ALTER_PARTITION:
+        kafka_partitions_altered(c, env, event);
+        break;
+    case KAFKA_CREATE_TOPICS:
+        kafka_topic_wanted(c, env, event);
+        break;
+    case KAFKA_ELECT_LEADERS:
+        kafka_broker_leads(c, env, event);
+        break;
+    default:
+        break;
+    }
+}
+
+static void boot(struct kafka_controller *c, struct sim_env *env)
+{
+    const struct kafka_quorum_times times = {
+        .election_ns = kafka_ms(env, KAFKA_CONTROLLER_ELECTION_TIMEOUT),
+        .fetch_ns = kafka_ms(env, KAFKA_CONTROLLER_FETCH_TIMEOUT),
+        .linger_ns = kafka_ms(env, KAFKA_CONTROLLER_LINGER),
+        .request_ns = kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT),
+        .backoff_ns = kafka_ms(env, KAFKA_CONTROLLER_BACKOFF)};
+    c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);
+    c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
+    kafka_image_init(&c->image);
+    kafka_quorum_boot(&c->quorum, env, &times, c->bugs);
+}
+
+static void controller_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_controller *c = state;
+    if (event->kind == SIM_EVENT_BOOT) {
+        boot(c, env);
+    } else if (!kafka_quorum_event(&c->quorum, env, event)) {
+        if (event->kind == SIM_EVENT_MESSAGE && event->message_kind < KAFKA_MESSAGE_COUNT) {
+            broker_asks(c, env, event);
+        } else if (event->kind == SIM_EVENT_TIMER && c->active) {
+            timer_fired(c, env, event->timer - c->timers);
+        } else if (event->kind == SIM_EVENT_CONFIGURE && c->active) {
+            kafka_configure_topics(c, env);
+        }
+    }
+    settle(c, env);
+}
+
+static const char *const no_messages[] = {NULL};
+
+const struct sim_node_kind kafka_controller_kind = {
+    .name = "kafka_controller",
+    .summary = "A KRaft controller of Kafka brokers, which also creates the topics.",
+    .state_bytes = sizeof(struct kafka_controller),
+    .event = controller_event,
+    .message_names = no_messages,
+    .objects = SIM_NO_OBJECTS,
+    .settings = settings,
+    .setting_count = KAFKA_CONTROLLER_SETTINGS,
+    .facts = facts,
+    .fact_count = KAFKA_CONTROLLER_FACTS,
+    .streams = true,
+    .hears_closing = true,
+    .bugs = kafka_controller_bugs,
+    .bug_count = KAFKA_CONTROLLER_BUGS,
+    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
+};

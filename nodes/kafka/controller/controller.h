@@ -1,0 +1,119 @@
+/* The kind `kafka_controller`: a KRaft controller.
+ *
+ * The active controller, which is the leader of the quorum, answers brokers. Each change is a
+ * record of the metadata log. The active controller applies it to its own image at once; it answers
+ * the request, and all others see the change, when the record is committed. A controller that is no
+ * longer active rebuilds its image from the committed records.
+ *
+ *     controller.c   the kind; becoming active; answers that wait for a commit
+ *     sessions.c     brokers register, send heartbeats, are fenced
+ *     partitions.c   topics are created, leaders elected, ISRs changed */
+#ifndef NODES_KAFKA_CONTROLLER_CONTROLLER_H
+#define NODES_KAFKA_CONTROLLER_CONTROLLER_H
+
+#include "nodes/kafka/common/bugs.h"
+#include "nodes/kafka/kraft/quorum.h"
+#include "nodes/kafka/metadata/elect.h"
+
+enum kafka_controller_setting {
+    KAFKA_CONTROLLER_ELECTION_TIMEOUT,
+    KAFKA_CONTROLLER_FETCH_TIMEOUT,
+    KAFKA_CONTROLLER_LINGER,
+    KAFKA_CONTROLLER_REQUEST_TIMEOUT,
+    KAFKA_CONTROLLER_BACKOFF,
+    KAFKA_CONTROLLER_SESSION,
+    KAFKA_CONTROLLER_TOPICS,
+    KAFKA_CONTROLLER_PARTITIONS,
+    KAFKA_CONTROLLER_REPLICATION,
+    KAFKA_CONTROLLER_MIN_ISR,
+    KAFKA_CONTROLLER_UNCLEAN,
+    KAFKA_CONTROLLER_UNCLEAN_INTERVAL,
+    KAFKA_CONTROLLER_REBALANCE,
+    KAFKA_CONTROLLER_REBALANCE_INTERVAL,
+    KAFKA_CONTROLLER_ELR,
+    KAFKA_CONTROLLER_OFFSETS_PARTITIONS,
+    KAFKA_CONTROLLER_OFFSETS_REPLICATION,
+    KAFKA_CONTROLLER_TXN_PARTITIONS,
+    KAFKA_CONTROLLER_TXN_REPLICATION,
+    KAFKA_CONTROLLER_TXN_MIN_ISR,
+    KAFKA_CONTROLLER_SETTINGS
+};
+
+enum kafka_controller_fact {
+    KAFKA_CONTROLLER_ROLE,
+    KAFKA_CONTROLLER_EPOCH,
+    KAFKA_CONTROLLER_BROKERS,
+    KAFKA_CONTROLLER_OFFLINE,
+    KAFKA_CONTROLLER_UNDER_MIN_ISR,
+    KAFKA_CONTROLLER_FACTS
+};
+
+enum kafka_controller_timer {
+    KAFKA_TIMER_SESSIONS,
+    KAFKA_TIMER_TOPICS,
+    KAFKA_TIMER_UNCLEAN,
+    KAFKA_TIMER_REBALANCE,
+    KAFKA_CONTROLLER_TIMERS
+};
+
+struct kafka_deferred { /* An answer that waits until a record is committed. */
+    int64_t offset;
+    uint32_t node;
+    uint32_t message;
+    uint32_t size_bytes;
+    uint8_t *bytes;
+};
+
+struct kafka_controller {
+    struct kafka_quorum quorum;
+    struct kafka_image image;
+    uint64_t bugs;   /* enum kafka_controller_bug */
+    int64_t applied; /* The image has all records below this. */
+    bool active;
+    uint32_t wanted_topics; /* Bit set of enum kafka_own_topic: requested by a broker. */
+    uint32_t timers;        /* The first of its own. */
+    uint64_t contact_ns[KAFKA_BROKERS_MAX]; /* Last heartbeats; 0: none. */
+    struct kafka_deferred *deferred;
+    uint32_t deferred_count;
+    uint32_t deferred_capacity;
+};
+
+extern const struct sim_node_kind kafka_controller_kind;
+
+/* ---- Between its files --------------------------------------------------------------------- */
+
+#define KAFKA_ANSWER_BYTES 8192
+
+/* Append a record and apply it. */
+void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
+                            const struct kafka_out *record);
+/* Answer when all that was written is committed. */
+void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, uint32_t node,
+                             uint32_t message, const struct kafka_out *out);
+
+void kafka_sessions_begin(struct kafka_controller *c, struct sim_env *env);
+void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env);
+void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
+                            const struct sim_event *event);
+void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event);
+
+/* A broker is no longer live, or live again. `lossy`: it may have lost the end of its logs. */
+void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t broker,
+                       bool lossy);
+void kafka_broker_back(struct kafka_controller *c, struct sim_env *env);
+void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
+                              const struct sim_event *event);
+/* A broker asks to lead all partitions in which it is in sync, as an operator's tool would. */
+void kafka_broker_leads(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event);
+/* A broker needs an internal topic. */
+void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event);
+void kafka_create_topics(struct kafka_controller *c, struct sim_env *env);
+/* An operator has changed settings of the cluster that topics inherit. */
+void kafka_configure_topics(struct kafka_controller *c, struct sim_env *env);
+/* Elect among all partitions; KAFKA_ELECT_UNCLEAN: of those that allow it and have no leader. */
+void kafka_elect_all(struct kafka_controller *c, struct sim_env *env, enum kafka_election election);
+
+#endif

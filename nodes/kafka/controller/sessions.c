@@ -1,0 +1,196 @@
+/* Brokers register with the active controller, send heartbeats, and are fenced when heartbeats are
+ * missing (KIP-631). */
+#include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/controller/controller.h"
+
+static void write_broker(struct kafka_controller *c, struct sim_env *env, uint32_t broker,
+                         const struct kafka_broker_info *info, bool registers)
+{
+    uint8_t bytes[KAFKA_RECORD_BYTES];
+    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_record_broker(&record, broker, info, registers);
+    kafka_controller_write(c, env, &record);
+}
+
+/* A new active controller has no heartbeats yet, so every broker gets a full session time-out
+ * (KAFKA-18138). */
+void kafka_sessions_begin(struct kafka_controller *c, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        const struct kafka_broker_info *info = &c->image.brokers[i];
+        const bool expected = info->epoch >= 0 && !info->fenced &&
+                              !kafka_has_bug(c->bugs, KAFKA_M65_DEAD_BROKER_FORGOTTEN);
+        c->contact_ns[i] = expected ? sim_monotonic_ns(env) : 0;
+    }
+}
+
+/* ---- Fencing ------------------------------------------------------------------------------- */
+
+static void fence(struct kafka_controller *c, struct sim_env *env, uint32_t broker)
+{
+    struct kafka_broker_info info = c->image.brokers[broker];
+    info.fenced = true;
+    info.leaving = false;
+    write_broker(c, env, broker, &info, false);
+    kafka_broker_gone(c, env, broker, false);
+}
+
+/* Fence one broker at a time, as Kafka does: if all fail, the order decides which one stays in the
+ * ISR. */
+void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env)
+{
+    const uint64_t session_ns = kafka_ms(env, KAFKA_CONTROLLER_SESSION);
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    uint32_t late = KAFKA_BROKERS_MAX;
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        const struct kafka_broker_info *info = &c->image.brokers[i];
+        if (info->epoch >= 0 && !info->fenced && c->contact_ns[i] > 0 &&
+            c->contact_ns[i] + session_ns < now_ns &&
+            (late == KAFKA_BROKERS_MAX || c->contact_ns[i] < c->contact_ns[late])) {
+            late = i;
+        }
+    }
+    if (late < KAFKA_BROKERS_MAX) {
+        fence(c, env, late);
+    }
+    sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS,
+                  late < KAFKA_BROKERS_MAX ? SIM_MS : session_ns / 8);
+}
+
+/* ---- Registration -------------------------------------------------------------------------- */
+
+struct registration {
+    uint32_t broker;
+    uint64_t incarnation;
+    int64_t previous_epoch; /* Of its last incarnation, if it was shut down cleanly; else -1. */
+};
+
+static enum kafka_error try_register(struct kafka_controller *c, struct sim_env *env,
+                                     const struct registration *r)
+{
+    const struct kafka_broker_info old = c->image.brokers[r->broker];
+    const uint64_t contact_ns = c->contact_ns[r->broker];
+    if (old.epoch >= 0 && old.incarnation == r->incarnation) {
+        return KAFKA_NONE; /* A retry: the answer was lost. */
+    }
+    if (contact_ns > 0 &&
+        sim_monotonic_ns(env) - contact_ns < kafka_ms(env, KAFKA_CONTROLLER_SESSION)) {
+        return KAFKA_DUPLICATE_BROKER_REGISTRATION; /* Its last incarnation may still be running. */
+    }
+    const struct kafka_broker_info info = {.incarnation = r->incarnation, .fenced = true};
+    write_broker(c, env, r->broker, &info, true);
+    if (old.epoch >= 0) {
+        const bool lossy = r->previous_epoch != old.epoch;
+        kafka_broker_gone(c, env, r->broker, lossy);
+    }
+    return KAFKA_NONE;
+}
+
+void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
+                            const struct sim_event *event)
+{
+    uint8_t bytes[12];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    struct registration r;
+    r.broker = (uint32_t)kafka_take32(&in);
+    r.incarnation = (uint64_t)kafka_take64(&in);
+    r.previous_epoch = kafka_take64(&in);
+    if (in.bad || r.broker >= KAFKA_BROKERS_MAX) {
+        return;
+    }
+    const enum kafka_error error = try_register(c, env, &r);
+    if (error == KAFKA_NONE) {
+        c->contact_ns[r.broker] = sim_monotonic_ns(env);
+    }
+    kafka_put32(&out, error);
+    kafka_put64(&out, c->image.brokers[r.broker].epoch);
+    kafka_controller_answer(c, env, event->from, KAFKA_BROKER_REGISTRATION_RESPONSE, &out);
+}
+
+/* ---- Heartbeats ---------------------------------------------------------------------------- */
+
+struct heartbeat {
+    uint32_t broker;
+    int64_t epoch;
+    int64_t offset; /* It has the metadata below this. */
+    bool wants_fence;
+    bool wants_shutdown;
+};
+
+static bool leads_something(const struct kafka_controller *c, uint32_t broker)
+{
+    for (uint32_t i = 0; i < c->image.partition_count; i++) {
+        if (c->image.partitions[i].leader == (int32_t)broker) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void unfence(struct kafka_controller *c, struct sim_env *env, uint32_t broker)
+{
+    struct kafka_broker_info info = c->image.brokers[broker];
+    info.fenced = false;
+    write_broker(c, env, broker, &info, false);
+    kafka_broker_back(c, env);
+    /* Create topics once no more brokers are registering. */
+    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+}
+
+/* True if the broker may stop now. */
+static bool shut_down(struct kafka_controller *c, struct sim_env *env, uint32_t broker)
+{
+    struct kafka_broker_info info = c->image.brokers[broker];
+    if (info.fenced) {
+        return true;
+    }
+    if (!info.leaving) {
+        info.leaving = true;
+        write_broker(c, env, broker, &info, false);
+        kafka_broker_gone(c, env, broker, false);
+    }
+    if (leads_something(c, broker)) {
+        return false;
+    }
+    fence(c, env, broker);
+    return true;
+}
+
+void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event)
+{
+    uint8_t bytes[16];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    struct heartbeat h;
+    h.broker = (uint32_t)kafka_take32(&in);
+    h.epoch = kafka_take64(&in);
+    h.offset = kafka_take64(&in);
+    const int32_t wants = kafka_take32(&in);
+    h.wants_fence = wants & 1;
+    h.wants_shutdown = wants & 2;
+    if (in.bad || h.broker >= KAFKA_BROKERS_MAX) {
+        return;
+    }
+    const struct kafka_broker_info *info = &c->image.brokers[h.broker];
+    if (h.epoch != info->epoch) {
+        kafka_put32(&out, KAFKA_STALE_BROKER_EPOCH);
+        kafka_controller_answer(c, env, event->from, KAFKA_BROKER_HEARTBEAT_RESPONSE, &out);
+        return;
+    }
+    c->contact_ns[h.broker] = sim_monotonic_ns(env);
+    bool stop = false;
+    if (h.wants_shutdown) {
+        stop = shut_down(c, env, h.broker);
+    } else if (info->fenced && !h.wants_fence && h.offset > info->epoch) {
+        unfence(c, env, h.broker);
+    } else if (!info->fenced && h.wants_fence) {
+        fence(c, env, h.broker);
+    }
+    kafka_put32(&out, KAFKA_NONE);
+    kafka_put32(&out, h.offset > info->epoch);
+    kafka_put32(&out, info->fenced);
+    kafka_put32(&out, stop);
+    kafka_controller_answer(c, env, event->from, KAFKA_BROKER_HEARTBEAT_RESPONSE, &out);
+}

@@ -1,0 +1,60 @@
+#include "nodes/kafka/log/batch.h"
+
+#define UNCHECKED 16 /* Bytes before what the checksum covers. */
+
+static uint32_t checksum(const uint8_t *bytes, uint32_t count)
+{
+    return (uint32_t)sim_hash_bytes(bytes + UNCHECKED, kafka_batch_bytes(count) - UNCHECKED);
+}
+
+void kafka_batch_write(struct kafka_out *out, const struct kafka_batch *batch)
+{
+    uint8_t *at = kafka_put_space(out, kafka_batch_bytes(batch->count));
+    if (!at) {
+        return;
+    }
+    sim_put64(at, (uint64_t)batch->base);
+    sim_put32(at + 8, (uint32_t)batch->epoch);
+    sim_put32(at + 16, batch->count);
+    sim_put32(at + 20, batch->flags);
+    sim_put64(at + 24, (uint64_t)batch->producer);
+    sim_put32(at + 32, (uint32_t)batch->producer_epoch);
+    sim_put32(at + 36, (uint32_t)batch->sequence);
+    sim_put64(at + 40, batch->created_ns);
+    memcpy(at + KAFKA_BATCH_HEADER, batch->values, 8 * (size_t)batch->count);
+    sim_put32(at + 12, checksum(at, batch->count));
+}
+
+void kafka_batch_view(const uint8_t *bytes, struct kafka_batch *batch)
+{
+    *batch = (struct kafka_batch){.base = (int64_t)sim_get64(bytes),
+                                  .epoch = (int32_t)sim_get32(bytes + 8),
+                                  .count = sim_get32(bytes + 16),
+                                  .flags = sim_get32(bytes + 20),
+                                  .producer = (int64_t)sim_get64(bytes + 24),
+                                  .producer_epoch = (int32_t)sim_get32(bytes + 32),
+                                  .sequence = (int32_t)sim_get32(bytes + 36),
+                                  .created_ns = sim_get64(bytes + 40),
+                                  .values = bytes + KAFKA_BATCH_HEADER};
+}
+
+bool kafka_batch_read(struct kafka_in *in, struct kafka_batch *batch)
+{
+    const uint8_t *header = kafka_take_bytes(in, KAFKA_BATCH_HEADER);
+    if (!header) {
+        return false;
+    }
+    kafka_batch_view(header, batch);
+    if (batch->count == 0 || batch->count > KAFKA_BATCH_RECORDS ||
+        !kafka_take_bytes(in, 8 * batch->count) ||
+        sim_get32(header + 12) != checksum(header, batch->count)) {
+        in->bad = true;
+        return false;
+    }
+    return true;
+}
+
+int32_t kafka_batch_last_sequence(const struct kafka_batch *batch)
+{
+    return (int32_t)(((uint32_t)batch->sequence + batch->count - 1) & INT32_MAX);
+}

@@ -1,0 +1,51 @@
+/* A record batch, in messages and on disk:
+ *
+ *     | base offset 8 | leader epoch 4 | checksum 4 | count 4 | flags 4 | producer id 8 |
+ *     | producer epoch 4 | base sequence 4 | created 8 | a word of 8 for each record |
+ *
+ * These are the fields of Kafka's own header that replication needs. A record is a unique word;
+ * keys and payload are not stored. As in Kafka, the checksum does not cover the fields before it,
+ * so that the leader can set offset and epoch. */
+#ifndef NODES_KAFKA_LOG_BATCH_H
+#define NODES_KAFKA_LOG_BATCH_H
+
+#include "nodes/kafka/common/wire.h"
+
+#define KAFKA_BATCH_HEADER 48
+#define KAFKA_BATCH_RECORDS 2000 /* At most. */
+
+/* A control batch is the marker that ends a producer's transaction in a partition: one record, 1
+ * for a commit and 0 for an abort, with the coordinator's epoch in place of the sequence. */
+enum kafka_batch_flag { KAFKA_BATCH_TRANSACTIONAL = 1, KAFKA_BATCH_CONTROL = 2 };
+
+struct kafka_batch {
+    int64_t base; /* Offset of the first record. */
+    int32_t epoch;
+    uint32_t count;
+    uint32_t flags;
+    int64_t producer; /* -1: not idempotent. */
+    int32_t producer_epoch;
+    int32_t sequence;      /* Of the first record. */
+    uint64_t created_ns;   /* By the producer's wall clock. */
+    const uint8_t *values; /* Borrowed: `count` words. */
+};
+
+static inline uint32_t kafka_batch_bytes(uint32_t count)
+{
+    return KAFKA_BATCH_HEADER + 8 * count;
+}
+
+static inline uint64_t kafka_batch_value(const struct kafka_batch *batch, uint32_t i)
+{
+    return sim_get64(batch->values + 8 * (size_t)i);
+}
+
+void kafka_batch_write(struct kafka_out *out, const struct kafka_batch *batch);
+/* False if it is cut off or its checksum is wrong. */
+bool kafka_batch_read(struct kafka_in *in, struct kafka_batch *batch);
+/* The same for a batch whose checksum is known to be right. */
+void kafka_batch_view(const uint8_t *bytes, struct kafka_batch *batch);
+/* The sequence of the last record; after 2^31 - 1 comes 0. */
+int32_t kafka_batch_last_sequence(const struct kafka_batch *batch);
+
+#endif

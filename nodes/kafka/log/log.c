@@ -1,0 +1,271 @@
+#include "nodes/kafka/log/log.h"
+
+#define EPOCH_BYTES 12
+
+/* ---- The epochs' own file ------------------------------------------------------------------ */
+
+/* Epochs without records are stored only in this file. */
+static void save_epochs(struct kafka_log *log, struct sim_env *env)
+{
+    uint8_t bytes[64 * EPOCH_BYTES];
+    const uint32_t kept = log->epochs.count < 64 ? log->epochs.count : 64;
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    for (uint32_t i = log->epochs.count - kept; i < log->epochs.count; i++) {
+        kafka_put32(&out, log->epochs.list[i].epoch);
+        kafka_put64(&out, log->epochs.list[i].start);
+    }
+    sim_disk_truncate(env, log->file + 1, 0);
+    if (kept > 0) {
+        /* If this fails, the epochs that have records are found in the log. */
+        (void)!sim_disk_write(env, log->file + 1, 0, bytes, out.size, (struct sim_label){0});
+    }
+}
+
+static void load_epochs(struct kafka_log *log, struct sim_env *env)
+{
+    uint32_t size_bytes = 0;
+    const uint8_t *bytes = sim_disk_read(env, log->file + 1, 0, &size_bytes);
+    struct kafka_in in = kafka_in(bytes, size_bytes);
+    while (bytes && kafka_left(&in) >= EPOCH_BYTES) {
+        const int32_t epoch = kafka_take32(&in);
+        kafka_epochs_assign(&log->epochs, env, epoch, kafka_take64(&in));
+    }
+}
+
+static void assign_epoch(struct kafka_log *log, struct sim_env *env, int32_t epoch, int64_t offset)
+{
+    if (kafka_epochs_last(&log->epochs) != epoch) {
+        kafka_epochs_assign(&log->epochs, env, epoch, offset);
+        save_epochs(log, env);
+    }
+}
+
+/* ---- Batches ------------------------------------------------------------------------------- */
+
+bool kafka_log_batch(const struct kafka_log *log, const struct sim_env *env, uint64_t number,
+                     struct kafka_batch *batch)
+{
+    uint32_t size_bytes;
+    const uint8_t *bytes = sim_disk_read(env, log->file, number, &size_bytes);
+    if (bytes) {
+        kafka_batch_view(bytes, batch);
+    }
+    return bytes != NULL;
+}
+
+/* The number of the batch that has `offset`, or of the first one after it. */
+static uint64_t find(const struct kafka_log *log, const struct sim_env *env, int64_t offset)
+{
+    struct kafka_batch batch;
+    uint64_t low = sim_disk_begin(env, log->file);
+    uint64_t high = sim_disk_end(env, log->file);
+    if (offset >= log->leo) {
+        return high;
+    }
+    /* Readers are mostly near the end. */
+    for (uint64_t step = 1; high - low > step; step *= 2) {
+        if (kafka_log_batch(log, env, high - step, &batch) && batch.base <= offset) {
+            low = high - step;
+            break;
+        }
+        high -= step;
+    }
+    while (high - low > 1) { /* The batch is in low .. high - 1. */
+        const uint64_t middle = low + (high - low) / 2;
+        if (kafka_log_batch(log, env, middle, &batch) && batch.base <= offset) {
+            low = middle;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* ---- Transactions -------------------------------------------------------------------------- */
+
+static void remember_aborted(struct kafka_log *log, struct sim_env *env,
+                             const struct kafka_aborted *aborted)
+{
+    if (log->aborted_count == log->aborted_capacity) {
+        const uint32_t capacity = log->aborted_capacity ? 2 * log->aborted_capacity : 4;
+        struct kafka_aborted *list = sim_alloc(env, capacity * sizeof *list);
+        if (!list) {
+            return;
+        }
+        if (log->aborted_count > 0) {
+            memcpy(list, log->aborted, log->aborted_count * sizeof *list);
+        }
+        sim_release(env, log->aborted);
+        log->aborted = list;
+        log->aborted_capacity = capacity;
+    }
+    log->aborted[log->aborted_count++] = *aborted;
+}
+
+static void take_marker(struct kafka_log *log, struct sim_env *env, struct kafka_sequence *s,
+                        const struct kafka_batch *batch)
+{
+    if (s->open_from >= 0) {
+        s->ended_from = s->open_from;
+        s->ended_at = batch->base;
+        if (kafka_batch_value(batch, 0) == 0) {
+            remember_aborted(log, env,
+                             &(struct kafka_aborted){s->producer, s->open_from, batch->base});
+        }
+    }
+    (void)kafka_sequence_mark(s, batch->producer_epoch, batch->sequence, 1);
+}
+
+static bool is_aborted(const struct kafka_log *log, const struct kafka_batch *batch)
+{
+    if (!(batch->flags & KAFKA_BATCH_TRANSACTIONAL) || (batch->flags & KAFKA_BATCH_CONTROL)) {
+        return false;
+    }
+    for (uint32_t i = log->aborted_count; i-- > 0 && log->aborted[i].marker > batch->base;) {
+        const struct kafka_aborted *a = &log->aborted[i];
+        if (a->producer == batch->producer && a->first <= batch->base) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int64_t kafka_log_stable(const struct kafka_log *log)
+{
+    int64_t stable = log->hw;
+    for (uint32_t i = 0; i < log->producers.count; i++) {
+        const struct kafka_sequence *s = &log->producers.list[i];
+        const int64_t from = s->ended_at >= log->hw ? s->ended_from : s->open_from;
+        stable = from >= 0 && from < stable ? from : stable;
+    }
+    return stable;
+}
+
+/* ---- Producers ----------------------------------------------------------------------------- */
+
+static void remember_producer(struct kafka_log *log, struct sim_env *env,
+                              const struct kafka_batch *batch)
+{
+    if (batch->producer >= 0) {
+        struct kafka_sequence *s = kafka_sequence_of(&log->producers, env, batch->producer);
+        if (s && (batch->flags & KAFKA_BATCH_CONTROL)) {
+            take_marker(log, env, s, batch);
+        } else if (s) {
+            kafka_sequence_add(s, batch);
+        }
+    }
+}
+
+enum sim_status kafka_log_append(struct kafka_log *log, struct sim_env *env,
+                                 const struct kafka_batch *batch)
+{
+    uint8_t bytes[KAFKA_BATCH_HEADER + 8 * KAFKA_BATCH_RECORDS];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    assert(batch->base == log->leo);
+    kafka_batch_write(&out, batch);
+    assert(!out.full);
+    const enum sim_status status =
+        sim_disk_write(env, log->file, sim_disk_end(env, log->file), bytes, out.size,
+                       (struct sim_label){(uint64_t)batch->epoch, (uint64_t)batch->base});
+    if (status == SIM_OK) {
+        assign_epoch(log, env, batch->epoch, batch->base);
+        log->leo += batch->count;
+        remember_producer(log, env, batch);
+    }
+    return status;
+}
+
+void kafka_log_begin_epoch(struct kafka_log *log, struct sim_env *env, int32_t epoch)
+{
+    assign_epoch(log, env, epoch, log->leo);
+}
+
+/* Kafka uses snapshots of this state, with the same result. */
+static void rebuild_producers(struct kafka_log *log, struct sim_env *env)
+{
+    struct kafka_batch batch;
+    kafka_sequences_release(&log->producers, env);
+    log->aborted_count = 0;
+    for (uint64_t i = sim_disk_begin(env, log->file);
+         i < sim_disk_end(env, log->file) && kafka_log_batch(log, env, i, &batch); i++) {
+        remember_producer(log, env, &batch);
+    }
+}
+
+void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offset)
+{
+    if (offset < log->leo) {
+        struct kafka_batch batch;
+        const uint64_t first = find(log, env, offset);
+        log->leo = kafka_log_batch(log, env, first, &batch) ? batch.base : log->start;
+        sim_disk_truncate(env, log->file, first);
+        rebuild_producers(log, env);
+    }
+    /* Needed even if no batch was dropped, because an epoch may begin at the log's end. */
+    kafka_epochs_truncate_end(&log->epochs, offset);
+    save_epochs(log, env);
+    log->hw = log->hw < log->leo ? log->hw : log->leo;
+}
+
+void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t offset)
+{
+    sim_disk_truncate(env, log->file, 0);
+    kafka_epochs_release(&log->epochs, env);
+    kafka_sequences_release(&log->producers, env);
+    log->aborted_count = 0;
+    log->start = log->hw = log->leo = offset;
+}
+
+/* ---- Reading ------------------------------------------------------------------------------- */
+
+void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t offset, int64_t end,
+                    uint32_t max_bytes, bool committed, struct kafka_out *out)
+{
+    const uint32_t before = out->size;
+    for (uint64_t i = find(log, env, offset); i < sim_disk_end(env, log->file); i++) {
+        uint32_t size_bytes;
+        const uint8_t *bytes = sim_disk_read(env, log->file, i, &size_bytes);
+        if (!bytes || (int64_t)sim_get64(bytes) >= end || out->capacity - out->size < size_bytes ||
+            (out->size > before && out->size - before + size_bytes > max_bytes)) {
+            return;
+        }
+        struct kafka_batch batch;
+        kafka_batch_view(bytes, &batch);
+        if (committed && is_aborted(log, &batch)) {
+            continue;
+        }
+        kafka_put_bytes(out, bytes, size_bytes);
+    }
+}
+
+/* ---- Start --------------------------------------------------------------------------------- */
+
+void kafka_log_load(struct kafka_log *log, struct sim_env *env, uint32_t file)
+{
+    const uint64_t begin = sim_disk_begin(env, file);
+    *log = (struct kafka_log){.file = file};
+    load_epochs(log, env);
+    for (uint64_t i = begin; i < sim_disk_end(env, file); i++) {
+        uint32_t size_bytes = 0;
+        const uint8_t *bytes = sim_disk_read(env, file, i, &size_bytes);
+        struct kafka_in in = kafka_in(bytes, size_bytes);
+        struct kafka_batch batch;
+        const bool whole = bytes && kafka_batch_read(&in, &batch);
+        if (!whole || (i > begin && batch.base != log->leo)) {
+            sim_disk_truncate(env, file, i);
+            break;
+        }
+        if (i == begin) {
+            log->start = log->leo = batch.base;
+        }
+        /* The epochs' file may be older or newer than the log's end. */
+        if (kafka_epochs_at(&log->epochs, batch.base) != batch.epoch) {
+            kafka_epochs_assign(&log->epochs, env, batch.epoch, batch.base);
+        }
+        log->leo += batch.count;
+        remember_producer(log, env, &batch);
+    }
+    while (log->epochs.count > 0 && log->epochs.list[log->epochs.count - 1].start > log->leo) {
+        log->epochs.count--;
+    }
+}

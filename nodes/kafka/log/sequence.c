@@ -1,0 +1,112 @@
+#include "nodes/kafka/log/sequence.h"
+
+struct kafka_sequence *kafka_sequence_of(struct kafka_sequences *sequences, struct sim_env *env,
+                                         int64_t producer)
+{
+    for (uint32_t i = 0; i < sequences->count; i++) {
+        if (sequences->list[i].producer == producer) {
+            return &sequences->list[i];
+        }
+    }
+    if (sequences->count == sequences->capacity) {
+        const uint32_t capacity = sequences->capacity ? 2 * sequences->capacity : 2;
+        struct kafka_sequence *list = sim_alloc(env, capacity * sizeof *list);
+        if (!list) {
+            return NULL;
+        }
+        if (sequences->count > 0) {
+            memcpy(list, sequences->list, sequences->count * sizeof *list);
+        }
+        sim_release(env, sequences->list);
+        sequences->list = list;
+        sequences->capacity = capacity;
+    }
+    struct kafka_sequence *added = &sequences->list[sequences->count++];
+    *added = (struct kafka_sequence){.producer = producer,
+                                     .epoch = -1,
+                                     .coordinator_epoch = -1,
+                                     .open_from = -1,
+                                     .ended_at = -1};
+    return added;
+}
+
+void kafka_sequences_release(struct kafka_sequences *sequences, struct sim_env *env)
+{
+    sim_release(env, sequences->list);
+    *sequences = (struct kafka_sequences){0};
+}
+
+static int32_t last_sequence(const struct kafka_sequence *s)
+{
+    return s->kept > 0 ? s->sent[s->kept - 1].last : -1;
+}
+
+static int64_t find_duplicate(const struct kafka_sequence *s, const struct kafka_batch *batch)
+{
+    for (uint32_t i = 0; i < s->kept && batch->producer_epoch == s->epoch; i++) {
+        if (s->sent[i].first == batch->sequence &&
+            s->sent[i].last == kafka_batch_last_sequence(batch)) {
+            return s->sent[i].offset;
+        }
+    }
+    return -1;
+}
+
+enum kafka_error kafka_sequence_check(const struct kafka_sequence *s,
+                                      const struct kafka_batch *batch, int64_t *duplicate)
+{
+    *duplicate = find_duplicate(s, batch);
+    if (*duplicate >= 0) {
+        return KAFKA_NONE;
+    }
+    if (batch->producer_epoch < s->epoch) {
+        return KAFKA_INVALID_PRODUCER_EPOCH;
+    }
+    if (batch->producer_epoch != s->epoch) {
+        /* Kafka accepts any sequence from an unknown producer. */
+        if (batch->sequence != 0 && s->epoch != -1) {
+            return KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER;
+        }
+    } else if ((uint32_t)batch->sequence != (((uint32_t)last_sequence(s) + 1) & INT32_MAX)) {
+        return KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER;
+    }
+    return s->open_from >= 0 && !(batch->flags & KAFKA_BATCH_TRANSACTIONAL)
+               ? KAFKA_INVALID_TXN_STATE
+               : KAFKA_NONE;
+}
+
+static void enter_epoch(struct kafka_sequence *s, int32_t epoch)
+{
+    if (epoch != s->epoch) {
+        s->epoch = epoch;
+        s->kept = 0;
+    }
+}
+
+void kafka_sequence_add(struct kafka_sequence *s, const struct kafka_batch *batch)
+{
+    enter_epoch(s, batch->producer_epoch);
+    if (s->kept == KAFKA_BATCHES_KEPT) {
+        memmove(s->sent, s->sent + 1, --s->kept * sizeof *s->sent);
+    }
+    s->sent[s->kept++] =
+        (struct kafka_sent){batch->sequence, kafka_batch_last_sequence(batch), batch->base};
+    if ((batch->flags & KAFKA_BATCH_TRANSACTIONAL) && s->open_from < 0) {
+        s->open_from = batch->base;
+    }
+}
+
+enum kafka_error kafka_sequence_mark(struct kafka_sequence *s, int32_t epoch,
+                                     int32_t coordinator_epoch, uint32_t version)
+{
+    if (epoch < s->epoch || (version >= 2 && epoch == s->epoch && s->open_from >= 0)) {
+        return KAFKA_INVALID_PRODUCER_EPOCH;
+    }
+    if (coordinator_epoch < s->coordinator_epoch) {
+        return KAFKA_TRANSACTION_COORDINATOR_FENCED;
+    }
+    enter_epoch(s, epoch);
+    s->coordinator_epoch = coordinator_epoch;
+    s->open_from = -1;
+    return KAFKA_NONE;
+}

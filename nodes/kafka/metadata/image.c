@@ -1,0 +1,231 @@
+#include "nodes/kafka/metadata/image.h"
+
+void kafka_image_init(struct kafka_image *image)
+{
+    *image = (struct kafka_image){0};
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        image->brokers[i].epoch = -1;
+    }
+}
+
+void kafka_image_release(struct kafka_image *image, struct sim_env *env)
+{
+    sim_release(env, image->topics);
+    sim_release(env, image->partitions);
+    kafka_image_init(image);
+}
+
+bool kafka_grow(struct sim_env *env, void *array, uint32_t *capacity, uint32_t count,
+                size_t element_bytes)
+{
+    void *old;
+    memcpy(&old, array, sizeof old);
+    if (count < *capacity) {
+        return true;
+    }
+    uint32_t bigger = *capacity ? 2 * *capacity : 8;
+    while (bigger <= count) {
+        bigger *= 2;
+    }
+    void *grown = sim_alloc(env, bigger * element_bytes);
+    if (!grown) {
+        return false;
+    }
+    if (old) {
+        memcpy(grown, old, *capacity * element_bytes);
+        sim_release(env, old);
+    }
+    memcpy(array, &grown, sizeof grown);
+    *capacity = bigger;
+    return true;
+}
+
+/* ---- Writing records ----------------------------------------------------------------------- */
+
+void kafka_record_leader_change(struct kafka_out *out, int32_t controller)
+{
+    kafka_put32(out, KAFKA_RECORD_LEADER_CHANGE);
+    kafka_put32(out, controller);
+}
+
+void kafka_record_broker(struct kafka_out *out, uint32_t broker,
+                         const struct kafka_broker_info *info, bool registers)
+{
+    kafka_put32(out, KAFKA_RECORD_BROKER);
+    kafka_put32(out, (int32_t)broker);
+    kafka_put64(out, registers ? -1 : info->epoch);
+    kafka_put64(out, (int64_t)info->incarnation);
+    kafka_put32(out, info->fenced | info->leaving << 1);
+}
+
+void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic)
+{
+    kafka_put32(out, KAFKA_RECORD_TOPIC);
+    kafka_put32(out, (int32_t)number);
+    kafka_put_bytes(out, topic->name, KAFKA_TOPIC_NAME);
+    kafka_put32(out, (int32_t)topic->first);
+    kafka_put32(out, (int32_t)topic->partitions);
+    kafka_put32(out, (int32_t)topic->min_isr);
+    kafka_put32(out, topic->unclean | topic->own_min_isr << 1 | topic->own_unclean << 2);
+}
+
+void kafka_record_partition(struct kafka_out *out, uint32_t number,
+                            const struct kafka_partition_info *partition)
+{
+    kafka_put32(out, KAFKA_RECORD_PARTITION);
+    kafka_put32(out, (int32_t)number);
+    kafka_put32(out, (int32_t)partition->topic);
+    kafka_put32(out, (int32_t)partition->replica_count);
+    kafka_put_bytes(out, partition->replicas, KAFKA_REPLICAS_MAX);
+    kafka_put32(out, partition->leader);
+    kafka_put32(out, partition->leader_epoch);
+    kafka_put32(out, partition->partition_epoch);
+    kafka_put64(out, (int64_t)partition->isr);
+    kafka_put64(out, (int64_t)partition->elr);
+    kafka_put32(out, partition->last_known);
+    kafka_put32(out, partition->recovering);
+}
+
+/* ---- Replay -------------------------------------------------------------------------------- */
+
+/* True if the broker registers with this record. */
+static bool apply_broker(struct kafka_image *image, int64_t offset, uint32_t broker,
+                         struct kafka_in *in)
+{
+    struct kafka_broker_info info = {.epoch = kafka_take64(in)};
+    const bool registers = info.epoch < 0;
+    info.epoch = registers ? offset : info.epoch;
+    info.incarnation = (uint64_t)kafka_take64(in);
+    const int32_t flags = kafka_take32(in);
+    info.fenced = flags & 1;
+    info.leaving = flags & 2;
+    assert(broker < KAFKA_BROKERS_MAX);
+    image->brokers[broker] = info;
+    return registers;
+}
+
+static void apply_topic(struct kafka_image *image, struct sim_env *env, uint32_t number,
+                        struct kafka_in *in)
+{
+    if (!kafka_grow(env, &image->topics, &image->topic_capacity, number, sizeof *image->topics)) {
+        return;
+    }
+    struct kafka_topic *topic = &image->topics[number];
+    const uint8_t *name = kafka_take_bytes(in, KAFKA_TOPIC_NAME);
+    if (name) {
+        memcpy(topic->name, name, KAFKA_TOPIC_NAME);
+    }
+    topic->first = (uint32_t)kafka_take32(in);
+    topic->partitions = (uint32_t)kafka_take32(in);
+    topic->min_isr = (uint32_t)kafka_take32(in);
+    const int32_t flags = kafka_take32(in);
+    topic->unclean = flags & 1;
+    topic->own_min_isr = flags & 2;
+    topic->own_unclean = flags & 4;
+    image->topic_count = number >= image->topic_count ? number + 1 : image->topic_count;
+}
+
+static void apply_partition(struct kafka_image *image, struct sim_env *env, uint32_t number,
+                            struct kafka_in *in)
+{
+    if (!kafka_grow(env, &image->partitions, &image->partition_capacity, number,
+                    sizeof *image->partitions)) {
+        return;
+    }
+    struct kafka_partition_info *p = &image->partitions[number];
+    p->topic = (uint32_t)kafka_take32(in);
+    p->replica_count = (uint32_t)kafka_take32(in);
+    const uint8_t *replicas = kafka_take_bytes(in, KAFKA_REPLICAS_MAX);
+    if (replicas) {
+        memcpy(p->replicas, replicas, KAFKA_REPLICAS_MAX);
+    }
+    p->leader = kafka_take32(in);
+    p->leader_epoch = kafka_take32(in);
+    p->partition_epoch = kafka_take32(in);
+    p->isr = (kafka_set)kafka_take64(in);
+    p->elr = (kafka_set)kafka_take64(in);
+    p->last_known = kafka_take32(in);
+    p->recovering = kafka_take32(in) != 0;
+    image->partition_count = number >= image->partition_count ? number + 1 : image->partition_count;
+}
+
+struct kafka_change kafka_image_apply(struct kafka_image *image, struct sim_env *env,
+                                      int64_t offset, const uint8_t *bytes, uint32_t size_bytes)
+{
+    struct kafka_in in = kafka_in(bytes, size_bytes);
+    struct kafka_change change = {.record = (uint32_t)kafka_take32(&in)};
+    change.number = (uint32_t)kafka_take32(&in);
+    switch (change.record) {
+    case KAFKA_RECORD_BROKER:
+        change.registers = apply_broker(image, offset, change.number, &in);
+        break;
+    case KAFKA_RECORD_TOPIC:
+        apply_topic(image, env, change.number, &in);
+        break;
+    case KAFKA_RECORD_PARTITION:
+        apply_partition(image, env, change.number, &in);
+        break;
+    default:
+        break; /* No effect on the image. */
+    }
+    return change;
+}
+
+/* ---- Queries ------------------------------------------------------------------------------- */
+
+const char *const kafka_own_topics[KAFKA_OWN_TOPICS] = {
+    [KAFKA_OFFSETS_TOPIC] = "__consumer_offsets",
+    [KAFKA_TRANSACTIONS_TOPIC] = "__transaction_state"};
+
+const struct kafka_topic *kafka_own_topic(const struct kafka_image *image, uint32_t which)
+{
+    for (uint32_t i = 0; i < image->topic_count; i++) {
+        const struct kafka_topic *topic = &image->topics[i];
+        if (strcmp(topic->name, kafka_own_topics[which]) == 0 &&
+            topic->first + topic->partitions <= image->partition_count) {
+            return topic;
+        }
+    }
+    return NULL;
+}
+
+int32_t kafka_java_hash(const char *name)
+{
+    uint32_t hash = 0;
+    while (*name) {
+        hash = 31 * hash + (uint8_t)*name++;
+    }
+    return (int32_t)hash;
+}
+
+uint32_t kafka_home_of(const struct kafka_topic *topic, int32_t hash)
+{
+    const uint32_t size = hash == INT32_MIN ? 0 : (uint32_t)(hash < 0 ? -hash : hash);
+    return topic->first + size % topic->partitions;
+}
+
+kafka_set kafka_partition_replicas(const struct kafka_partition_info *partition)
+{
+    kafka_set set = 0;
+    for (uint32_t i = 0; i < partition->replica_count; i++) {
+        set |= kafka_bit(partition->replicas[i]);
+    }
+    return set;
+}
+
+uint32_t kafka_effective_min_isr(const struct kafka_image *image,
+                                 const struct kafka_partition_info *partition)
+{
+    const uint32_t wanted = image->topics[partition->topic].min_isr;
+    return wanted < partition->replica_count ? wanted : partition->replica_count;
+}
+
+kafka_set kafka_active_brokers(const struct kafka_image *image)
+{
+    kafka_set active = 0;
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        const struct kafka_broker_info *b = &image->brokers[i];
+        active |= b->epoch >= 0 && !b->fenced && !b->leaving ? UINT64_C(1) << i : 0;
+    }
+    return active;
+}

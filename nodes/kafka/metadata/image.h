@@ -1,0 +1,124 @@
+/* The metadata of a cluster: its brokers, topics and partitions, as defined by the records of the
+ * metadata log. Every controller and every broker has an image, built by replaying a prefix of the
+ * same log.
+ *
+ * Brokers are named by their place in their group, from 0, and sets of them are bits. Kafka's
+ * node.id is the place plus 1, so that the node `broker1` has id 1. */
+#ifndef NODES_KAFKA_METADATA_IMAGE_H
+#define NODES_KAFKA_METADATA_IMAGE_H
+
+#include "nodes/kafka/common/errors.h"
+#include "nodes/kafka/common/wire.h"
+
+#define KAFKA_BROKERS_MAX 64
+#define KAFKA_REPLICAS_MAX 8
+#define KAFKA_TOPIC_NAME 250 /* With the closing NUL; Kafka's own limit. */
+/* Kafka's internal topics, created on demand. */
+enum kafka_own_topic { KAFKA_OFFSETS_TOPIC, KAFKA_TRANSACTIONS_TOPIC, KAFKA_OWN_TOPICS };
+extern const char *const kafka_own_topics[KAFKA_OWN_TOPICS];
+
+typedef uint64_t kafka_set;
+
+static inline kafka_set kafka_bit(int32_t broker)
+{
+    return broker >= 0 ? UINT64_C(1) << broker : 0;
+}
+
+static inline uint32_t kafka_set_size(kafka_set set)
+{
+    return (uint32_t)__builtin_popcountll(set);
+}
+
+struct kafka_broker_info {
+    int64_t epoch;        /* Offset of its registration in the metadata log; -1: not registered. */
+    uint64_t incarnation; /* Random: distinguishes restarts of a broker. */
+    bool fenced;
+    bool leaving; /* In controlled shutdown. */
+};
+
+struct kafka_topic {
+    char name[KAFKA_TOPIC_NAME];
+    uint32_t first; /* Partitions are numbered over all topics; this one has first .. */
+    uint32_t partitions;
+    uint32_t min_isr; /* min.insync.replicas */
+    bool unclean;     /* unclean.leader.election.enable */
+    bool own_min_isr; /* Set for this topic; else inherited from the cluster, */
+    bool own_unclean; /* whose settings may change. */
+};
+
+struct kafka_partition_info {
+    uint32_t topic;
+    uint32_t replica_count;
+    int8_t replicas[KAFKA_REPLICAS_MAX]; /* The first is the preferred leader. */
+    int32_t leader;                      /* -1: none. */
+    int32_t leader_epoch;                /* Rises with each new leader, */
+    int32_t partition_epoch;             /* and this with each change. */
+    kafka_set isr;
+    kafka_set elr;      /* Eligible leader replicas (KIP-966). */
+    int32_t last_known; /* The last leader, while there is none; -1. */
+    bool recovering; /* Since an unclean election, until the leader confirms its ISR (KIP-704). */
+};
+
+struct kafka_image {
+    struct kafka_broker_info brokers[KAFKA_BROKERS_MAX];
+    struct kafka_topic *topics;
+    uint32_t topic_count;
+    uint32_t topic_capacity;
+    struct kafka_partition_info *partitions;
+    uint32_t partition_count;
+    uint32_t partition_capacity;
+};
+
+/* ---- Records of the metadata log ----------------------------------------------------------- */
+
+enum kafka_record {
+    KAFKA_RECORD_LEADER_CHANGE, /* A new active controller. */
+    KAFKA_RECORD_BROKER,        /* RegisterBroker and BrokerRegistrationChange. */
+    KAFKA_RECORD_TOPIC,
+    KAFKA_RECORD_PARTITION, /* Partition and PartitionChange: all of its new state. */
+};
+
+#define KAFKA_RECORD_BYTES 320 /* At most. */
+
+/* Make room for element `count` of an array; false without memory. */
+bool kafka_grow(struct sim_env *env, void *array, uint32_t *capacity, uint32_t count,
+                size_t element_bytes);
+
+void kafka_image_init(struct kafka_image *image);
+void kafka_image_release(struct kafka_image *image, struct sim_env *env);
+/* The effect of a record: its type, and the changed broker, topic or partition. */
+struct kafka_change {
+    uint32_t record; /* enum kafka_record */
+    uint32_t number;
+    bool registers; /* A broker has registered after a restart. */
+};
+/* Replay a record; `offset` is its own, which becomes the epoch of a broker that registers. */
+struct kafka_change kafka_image_apply(struct kafka_image *image, struct sim_env *env,
+                                      int64_t offset, const uint8_t *bytes, uint32_t size_bytes);
+
+void kafka_record_leader_change(struct kafka_out *out, int32_t controller);
+/* `registers`: its epoch is to be the offset of this record. */
+void kafka_record_broker(struct kafka_out *out, uint32_t broker,
+                         const struct kafka_broker_info *info, bool registers);
+void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic);
+void kafka_record_partition(struct kafka_out *out, uint32_t number,
+                            const struct kafka_partition_info *partition);
+
+/* ---- Queries ------------------------------------------------------------------------------- */
+
+/* NULL: not created yet, or incomplete. */
+const struct kafka_topic *kafka_own_topic(const struct kafka_image *image, uint32_t which);
+/* The partition of such a topic that a name is assigned to; `hash` is Java's hashCode() of the
+ * name. */
+uint32_t kafka_home_of(const struct kafka_topic *topic, int32_t hash);
+/* Java's hashCode() of a name. */
+int32_t kafka_java_hash(const char *name);
+
+kafka_set kafka_partition_replicas(const struct kafka_partition_info *partition);
+/* The effective min.insync.replicas: at most the number of replicas (KAFKA-15583). */
+uint32_t kafka_effective_min_isr(const struct kafka_image *image,
+                                 const struct kafka_partition_info *partition);
+/* Registered, neither fenced nor in controlled shutdown. */
+kafka_set kafka_active_brokers(const struct kafka_image *image);
+
+#endif
