@@ -52,10 +52,14 @@ nodes_sources += files(
 )
 
 nodes_sources += files(
+  'client/accumulator.c',
   'client/consumer.c',
   'client/member.c',
   'client/producer.c',
+  'client/producer_txn.c',
+  'client/retries.c',
   'client/routes.c',
+  'client/sender.c',
   'client/transactor.c',
 )
 

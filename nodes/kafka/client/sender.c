@@ -1,0 +1,267 @@
+/* Produce requests: which batches they carry, their answers and their time-outs. */
+#include "nodes/kafka/client/producer_internal.h"
+
+#define PRODUCE_BYTES 32768
+
+/* For idempotent producers. After a failure send one batch at a time, so that none overtakes
+ * another; and assign no new sequence numbers while the next one is uncertain. */
+static bool may_send(const struct kafka_producer *p, const struct kafka_lane *lane,
+                     const struct kafka_pending *batch)
+{
+    if (batch->sequence >= 0) {
+        return batch == lane->first;
+    }
+    const bool others = lane->first->sequence >= 0; /* An earlier batch is unfinished. */
+    return !lane->unresolved && (lane->epoch == p->epoch || !others);
+}
+
+/* The batch of a partition that is due now. If there is none, `*next_ns` is the time to check
+ * again. */
+static struct kafka_pending *ready_batch(const struct kafka_producer *p, uint32_t partition,
+                                         uint64_t now_ns, uint64_t *next_ns)
+{
+    const struct kafka_lane *lane = &p->lanes[partition];
+    struct kafka_pending *batch = lane->first;
+    while (batch && batch->request != 0) {
+        batch = batch->next;
+    }
+    if (!batch || p->routes.list[partition].epoch < lane->least_epoch ||
+        (p->id >= 0 && !may_send(p, lane, batch)) || (p->transactor.active && !lane->joined)) {
+        return NULL;
+    }
+    /* A new leader is tried at once (KIP-951). */
+    const bool moved = batch->attempts > 0 && p->routes.list[partition].epoch > batch->leader_epoch;
+    if (batch->due_ns > now_ns && !moved) {
+        *next_ns = batch->due_ns < *next_ns ? batch->due_ns : *next_ns;
+        return NULL;
+    }
+    return batch;
+}
+
+static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct kafka_pending *batch)
+{
+    struct kafka_lane *lane = &p->lanes[batch->partition];
+    if (batch->sequence < 0 && p->id >= 0) {
+        if (lane->epoch != p->epoch) {
+            lane->epoch = p->epoch;
+            lane->next_sequence = 0;
+            lane->last_acked = -1;
+        }
+        batch->epoch = lane->epoch;
+        batch->sequence = lane->next_sequence;
+        lane->next_sequence = (int32_t)(((uint32_t)lane->next_sequence + batch->count) & INT32_MAX);
+    }
+    const struct kafka_batch sent = {.count = batch->count,
+                                     .flags = p->transactor.active ? KAFKA_BATCH_TRANSACTIONAL : 0,
+                                     .producer = p->id,
+                                     .producer_epoch = batch->epoch,
+                                     .sequence = batch->sequence,
+                                     .created_ns = batch->created_ns,
+                                     .values = batch->values};
+    kafka_put32(out, (int32_t)(p->routes.first + batch->partition));
+    kafka_batch_write(out, &sent);
+}
+
+static uint32_t in_flight(const struct kafka_producer *p, uint32_t broker)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < p->request_count; i++) {
+        count += p->requests[i].broker == broker;
+    }
+    return count;
+}
+
+static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker)
+{
+    if (p->request_count == p->request_capacity) {
+        const uint32_t capacity = p->request_capacity ? 2 * p->request_capacity : 8;
+        struct kafka_request *requests = sim_alloc(env, capacity * sizeof *requests);
+        if (!requests) {
+            return false;
+        }
+        if (p->request_count > 0) {
+            memcpy(requests, p->requests, p->request_count * sizeof *requests);
+        }
+        sim_release(env, p->requests);
+        p->requests = requests;
+        p->request_capacity = capacity;
+    }
+    const uint64_t deadline_ns =
+        sim_monotonic_ns(env) + setting_ns(p, env, KAFKA_PRODUCER_REQUEST_TIMEOUT);
+    p->requests[p->request_count++] =
+        (struct kafka_request){p->request_number, broker, deadline_ns};
+    kafka_producer_wake_at(p, env, deadline_ns);
+    return true;
+}
+
+/* One request to a broker with a batch of each partition that it leads; false if there is none. */
+static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
+                    uint64_t *next_ns)
+{
+    uint8_t bytes[PRODUCE_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    const int32_t acks = acks_value[setting(p, env, KAFKA_PRODUCER_ACKS)];
+    kafka_put32(&out, p->request_number + 1);
+    kafka_put32(&out, acks);
+    kafka_put32(&out, (int32_t)setting(p, env, KAFKA_PRODUCER_REQUEST_TIMEOUT));
+    const uint32_t header = out.size;
+    for (uint32_t i = 0; i < lane_count(p); i++) {
+        const struct kafka_route *route = &p->routes.list[i];
+        struct kafka_pending *batch =
+            route->leader == (int32_t)broker ? ready_batch(p, i, now_ns, next_ns) : NULL;
+        if (!batch || out.capacity - out.size < 4 + kafka_batch_bytes(batch->count)) {
+            continue;
+        }
+        put_batch(p, &out, batch);
+        batch->attempts++;
+        batch->request = p->request_number + 1;
+        batch->leader_epoch = route->epoch;
+        batch->offset = -1;
+        if (acks == 0) {
+            kafka_producer_finish(p, batch, KAFKA_NONE);
+        }
+    }
+    if (out.size == header) {
+        return false;
+    }
+    p->request_number++;
+    if (acks != 0) {
+        (void)remember_request(p, env, broker);
+    }
+    sim_send_as(env, kafka_routes_node(&p->routes, env, broker), &kafka_protocol, KAFKA_PRODUCE,
+                bytes, out.size);
+    return true;
+}
+
+void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
+{
+    const uint32_t most = (uint32_t)setting(p, env, KAFKA_PRODUCER_IN_FLIGHT);
+    uint64_t next_ns = SIM_NEVER;
+    kafka_producer_resolve(p);
+    if (p->transactor.active) {
+        kafka_producer_go_on(p, env);
+    }
+    if (is_idempotent(p, env) && p->id < 0) {
+        return;
+    }
+    for (uint32_t broker = 0; broker < sim_group_size_of(env, p->routes.brokers); broker++) {
+        uint32_t sent = p->silent >> broker & 1 ? most : in_flight(p, broker);
+        while (sent < most && send_to(p, env, broker, &next_ns)) {
+            sent++;
+        }
+    }
+    if (next_ns != SIM_NEVER) {
+        kafka_producer_wake_at(p, env, next_ns);
+    }
+}
+
+static bool forget_request(struct kafka_producer *p, int32_t number)
+{
+    for (uint32_t i = 0; i < p->request_count; i++) {
+        if (p->requests[i].number == number) {
+            p->requests[i] = p->requests[--p->request_count];
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct kafka_pending *carried(const struct kafka_producer *p, uint32_t partition,
+                                     int32_t request)
+{
+    struct kafka_pending *batch = partition < lane_count(p) ? p->lanes[partition].first : NULL;
+    while (batch && batch->request != request) {
+        batch = batch->next;
+    }
+    return batch;
+}
+
+/* False if the event is no answer to this producer. */
+bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
+                                const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int32_t number = kafka_take32(&in);
+    if (!forget_request(p, number)) {
+        const bool own = number - (int32_t)(p->timers << 20) > 0 && number <= p->request_number;
+        if (own && setting(p, env, KAFKA_PRODUCER_ACKS) == 0) {
+            kafka_routes_doubt(&p->routes, env); /* With acks=0 only errors are answered. */
+        }
+        return own;
+    }
+    while (kafka_left(&in) > 0 && !in.bad) {
+        const uint32_t partition = (uint32_t)kafka_take32(&in) - p->routes.first;
+        const int error = kafka_take32(&in);
+        const int32_t leader_epoch = kafka_take32(&in);
+        const int64_t offset = kafka_take64(&in);
+        struct kafka_pending *batch = carried(p, partition, number);
+        if (batch) {
+            batch->offset = offset;
+            batch->leader_epoch = error ? batch->leader_epoch : leader_epoch;
+            kafka_producer_end_attempt(p, env, batch, error);
+        }
+    }
+    return true;
+}
+
+static void fail_request(struct kafka_producer *p, struct sim_env *env, int32_t number)
+{
+    (void)forget_request(p, number);
+    for (uint32_t i = 0; i < lane_count(p); i++) {
+        struct kafka_pending *batch = carried(p, i, number);
+        if (batch) {
+            kafka_producer_end_attempt(p, env, batch, KAFKA_NETWORK_EXCEPTION);
+        }
+    }
+}
+
+/* Batches in flight to that broker may or may not have been written. */
+void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *env,
+                                      uint32_t broker)
+{
+    for (uint32_t i = 0; i < p->request_count;) {
+        if (p->requests[i].broker == broker) {
+            fail_request(p, env, p->requests[i].number);
+        } else {
+            i++;
+        }
+    }
+}
+
+/* Without a connection records wait. With acks=0 a producer gets no answers, and so would not
+ * notice that its leader is dead: it must wait for a new leader. */
+void kafka_producer_leader_died(struct kafka_producer *p, struct sim_env *env, uint32_t broker)
+{
+    for (uint32_t i = 0; i < lane_count(p) && setting(p, env, KAFKA_PRODUCER_ACKS) == 0; i++) {
+        if (p->routes.list[i].leader == (int32_t)broker) {
+            p->lanes[i].least_epoch = p->routes.list[i].epoch + 1;
+        }
+    }
+    kafka_routes_doubt(&p->routes, env);
+}
+
+void kafka_producer_ask_for_successors(struct kafka_producer *p, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < lane_count(p); i++) {
+        if (p->routes.list[i].epoch < p->lanes[i].least_epoch) {
+            kafka_routes_doubt(&p->routes, env);
+        }
+    }
+}
+
+/* If an answer is late, the producer closes the connection, so all requests on it fail. */
+void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    for (uint32_t i = 0; i < p->request_count;) {
+        const struct kafka_request request = p->requests[i++];
+        if (request.deadline_ns <= now_ns) {
+            p->silent |= UINT64_C(1) << request.broker;
+            kafka_producer_connection_closed(p, env, request.broker);
+            i = 0;
+        } else {
+            kafka_producer_wake_at(p, env, request.deadline_ns);
+        }
+    }
+}
