@@ -87,6 +87,11 @@ void sim_send(struct sim_env *env, uint32_t to, uint32_t message_kind, const voi
  * messages. If the receiver's kind does not list the protocol, the message is dropped. */
 void sim_send_as(struct sim_env *env, uint32_t to, const struct sim_protocol *protocol,
                  uint32_t message, const void *data, uint32_t size_bytes);
+/* The same for a message with `padding_bytes` more of payload whose content does not matter. They
+ * count for bandwidth, packets, cpu time and dollars, but the receiver gets only `data`. */
+void sim_send_padded(struct sim_env *env, uint32_t to, const struct sim_protocol *protocol,
+                     uint32_t message, const void *data, uint32_t size_bytes,
+                     uint32_t padding_bytes);
 
 /* Ask another group to do an operation, as clients of a workload do: one member after another, the
  * leader if one names it, until there is an answer or the attempts are used up. SIM_EVENT_ANSWER
@@ -151,6 +156,12 @@ struct sim_label {
 SIM_NODISCARD enum sim_status sim_disk_write(struct sim_env *env, uint32_t file, uint64_t position,
                                              const void *data, uint32_t size_bytes,
                                              struct sim_label label);
+/* The same for a record with `padding_bytes` more, which count for the capacity and the time of a
+ * sync, but are neither stored nor read back. */
+SIM_NODISCARD enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file,
+                                                    uint64_t position, const void *data,
+                                                    uint32_t size_bytes, uint32_t padding_bytes,
+                                                    struct sim_label label);
 void sim_disk_truncate(struct sim_env *env, uint32_t file, uint64_t from);  /* Drop >= from. */
 void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before); /* Drop < before. */
 /* Make durable all that was written before this call. SIM_EVENT_SYNCED(token) reports completion,

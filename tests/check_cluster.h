@@ -221,7 +221,7 @@ static inline void cluster_end(void)
 static inline void put(uint32_t node, uint32_t file, uint64_t position, uint64_t a, uint64_t b)
 {
     uint8_t bytes[8] = {(uint8_t)a, (uint8_t)b, 1, 2, 3, 4, 5, 6};
-    cr_assert_eq(sim_disk_do_write(world->nodes[node].disk, file, position, bytes, sizeof bytes,
+    cr_assert_eq(sim_disk_do_write(world->nodes[node].disk, file, position, bytes, sizeof bytes, 0,
                                    (struct sim_label){a, b}),
                  SIM_OK);
 }

@@ -269,7 +269,7 @@ static inline enum sim_status write_both(uint32_t file, uint64_t position, uint3
         c.record.bytes[i] = (uint8_t)(1 + (model.next_label * 31 + i) % 255);
     }
     const enum sim_status status =
-        sim_disk_do_write(disk, file, position, c.record.bytes, size_bytes, c.record.label);
+        sim_disk_do_write(disk, file, position, c.record.bytes, size_bytes, 0, c.record.label);
     if (status == SIM_OK) {
         struct window *w = &model.cached[file];
         if (w->begin == w->end) {

@@ -182,6 +182,13 @@ enum sim_status sim_disk_write(struct sim_env *env, uint32_t file, uint64_t posi
     return SIM_OK;
 }
 
+enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64_t position,
+                                      const void *data, uint32_t size_bytes, uint32_t padding_bytes,
+                                      struct sim_label label)
+{
+    return sim_disk_write(env, file, position, data, size_bytes, label);
+}
+
 void sim_disk_truncate(struct sim_env *env, uint32_t file, uint64_t from)
 {
     struct fake_file *f = &env->cached[file];

@@ -176,13 +176,13 @@ Test(disk, a_jump_far_away_replaces_the_window)
         begin_world(seed);
         set_knobs((struct sim_disk_knobs){.survive_ppm = 500000, .survive_any = true});
         const struct sim_label label = {1, 2};
-        cr_assert_eq(sim_disk_do_write(disk, 0, 0, "a", 1, label), SIM_OK);
+        cr_assert_eq(sim_disk_do_write(disk, 0, 0, "a", 1, 0, label), SIM_OK);
         begin_sync_both(1);
         uint64_t token;
         uint32_t records;
         check(sim_disk_finish_sync(disk, &token, &records) == SIM_OK && records == 1);
         cr_assert_eq(sim_disk_do_discard(disk, 0, far), SIM_OK);
-        cr_assert_eq(sim_disk_do_write(disk, 0, far, "b", 1, label), SIM_OK);
+        cr_assert_eq(sim_disk_do_write(disk, 0, far, "b", 1, 0, label), SIM_OK);
         const uint32_t lost = sim_disk_crash(disk);
         if (sim_disk_cached_end(disk, 0) == far + 1) {
             check(sim_disk_cached_begin(disk, 0) == far);
@@ -262,7 +262,7 @@ Test(disk, an_empty_record_exists)
 {
     begin_world(5);
     set_knobs((struct sim_disk_knobs){.torn_ppm = SIM_PPM});
-    cr_assert_eq(sim_disk_do_write(disk, 0, 0, NULL, 0, (struct sim_label){1, 1}), SIM_OK);
+    cr_assert_eq(sim_disk_do_write(disk, 0, 0, NULL, 0, 0, (struct sim_label){1, 1}), SIM_OK);
     cr_expect_not_null(sim_disk_cached(disk, 0, 0, NULL));
     cr_expect_eq(sim_disk_crash(disk), 1);
     cr_expect_null(sim_disk_cached(disk, 0, 0, NULL));
@@ -289,7 +289,7 @@ Test(disk, knobs_of_loss_do_not_shift_the_latencies)
             for (uint32_t i = 0; i < 40; i++) {
                 const uint64_t end = sim_disk_cached_end(disk, 0);
                 const enum sim_status status =
-                    sim_disk_do_write(disk, 0, end, "abcdefgh", 8, (struct sim_label){i, 0});
+                    sim_disk_do_write(disk, 0, end, "abcdefgh", 8, 0, (struct sim_label){i, 0});
                 check(status == SIM_OK || status == SIM_EIO);
                 uint64_t token;
                 uint32_t records;
@@ -336,7 +336,7 @@ Test(disk, a_sliding_log_needs_bounded_memory)
         uint64_t done_ns;
         uint64_t token;
         uint32_t records;
-        cr_assert_eq(sim_disk_do_write(disk, 0, p, &p, 8, (struct sim_label){p, p}), SIM_OK);
+        cr_assert_eq(sim_disk_do_write(disk, 0, p, &p, 8, 0, (struct sim_label){p, p}), SIM_OK);
         if (p % 16 == 15) {
             cr_assert_eq(sim_disk_do_discard(disk, 0, p < 100 ? 0 : p - 100), SIM_OK);
             cr_assert_eq(sim_disk_begin_sync(disk, p, p, &done_ns), SIM_OK);
@@ -443,7 +443,7 @@ Test(disk, a_write_beyond_the_end_asserts, .signal = SIGABRT)
 {
     begin_world(10);
     cr_assert_eq(write_both(0, 3, 1), SIM_OK);
-    cr_assert_eq(sim_disk_do_write(disk, 0, 5, "a", 1, (struct sim_label){0, 0}), SIM_OK);
+    cr_assert_eq(sim_disk_do_write(disk, 0, 5, "a", 1, 0, (struct sim_label){0, 0}), SIM_OK);
 }
 
 /* Finishing a sync that was never begun is a bug of the owner. */

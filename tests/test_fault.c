@@ -202,7 +202,7 @@ Test(fault, only_a_wipe_empties_the_disk)
         uint64_t done_ns;
         uint64_t token;
         uint32_t synced;
-        cr_assert_eq(sim_disk_do_write(disk, 0, 0, "x", 1, (struct sim_label){1, 1}), SIM_OK);
+        cr_assert_eq(sim_disk_do_write(disk, 0, 0, "x", 1, 0, (struct sim_label){1, 1}), SIM_OK);
         cr_assert_eq(sim_disk_begin_sync(disk, 500 * SIM_MS, 1, &done_ns), SIM_OK);
         cr_assert_eq(sim_disk_finish_sync(disk, &token, &synced), SIM_OK);
         bench_until(&b, 2000);

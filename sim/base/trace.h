@@ -71,6 +71,16 @@ struct sim_record {
     uint64_t b;
 };
 
+struct sim_sent {
+    uint64_t time_ns;
+    uint32_t from;
+    uint32_t to;
+    const struct sim_protocol *protocol;
+    uint32_t message;    /* Index into the messages of the protocol. */
+    uint32_t size_bytes; /* Of `data`, without padding. */
+    const uint8_t *data;
+};
+
 /* Where records go besides the hash. Outside the arena; constant during a run. */
 struct sim_sink {
     void *context;
@@ -79,6 +89,9 @@ struct sim_sink {
     /* A line of a node's log, after event `sequence`. NULL: not wanted. */
     void (*log)(void *context, uint64_t sequence, uint64_t time_ns, uint32_t node,
                 const char *line);
+    /* The content of a message of a shared protocol, just before the record of its sending; `data`
+     * is borrowed for the call. NULL: not wanted. */
+    void (*sent)(void *context, const struct sim_sent *message);
 };
 
 #define SIM_CHECKPOINT_EVERY 4096

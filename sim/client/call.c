@@ -99,7 +99,7 @@ static void attempt(struct sim_world *world, struct sim_env *env, struct call *c
                      row->operation.sequence, row->attempts);
     sim_request_encode(&row->operation, bytes);
     world->sending = SIM_NO_KEEP_ALIVE;
-    sim_net_send(world, env->id, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes);
+    sim_net_send(world, env->id, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes, 0);
     later(world, env, call, call->patience.timeout_ns);
 }
 

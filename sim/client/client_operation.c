@@ -21,7 +21,7 @@ void sim_client_attempt(struct sim_world *world, uint32_t node)
                      client->sequence, row->attempts);
     uint8_t bytes[SIM_REQUEST_BYTES];
     sim_request_encode(&row->operation, bytes);
-    sim_net_send(world, node, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes);
+    sim_net_send(world, node, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes, 0);
     sim_client_later(world, node, workload->timeout_ns, SIM_CLIENT_TIMEOUT);
 }
 

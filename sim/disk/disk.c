@@ -58,7 +58,7 @@ static void change_push(struct sim_disk *disk, const struct disk_change *change)
     *added = *change;
 }
 
-static bool has_room(const struct sim_disk *disk, uint32_t old_bytes, uint32_t size_bytes)
+static bool has_room(const struct sim_disk *disk, uint64_t old_bytes, uint64_t size_bytes)
 {
     const uint64_t capacity_bytes = disk->knobs->capacity_bytes;
     if (size_bytes <= old_bytes) {
@@ -82,7 +82,8 @@ static void cache(struct sim_disk *disk, struct disk_image *cached, uint64_t pos
 }
 
 enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t position,
-                                  const void *data, uint32_t size_bytes, struct sim_label label)
+                                  const void *data, uint32_t size_bytes, uint32_t padding_bytes,
+                                  struct sim_label label)
 {
     struct disk_file *written = file_of(disk, file);
     if (!written) {
@@ -99,8 +100,9 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
         return SIM_EIO;
     }
     const struct disk_blob *old = disk_image_get(cached, position);
-    const uint32_t old_bytes = old ? old->size_bytes : 0;
-    if (!has_room(disk, old_bytes, size_bytes)) {
+    const uint64_t old_bytes = old ? old->used_bytes : 0;
+    const uint64_t used_bytes = (uint64_t)size_bytes + padding_bytes;
+    if (!has_room(disk, old_bytes, used_bytes)) {
         disk->was_full = disk->was_full || !disk->knobs->is_full; /* By its own node. */
         return SIM_ENOSPC;
     }
@@ -110,7 +112,7 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
         return SIM_ENOMEM;
     }
     struct disk_blob *blob =
-        disk_blob_new(disk->arena, size_bytes, label, 2); /* Slot and change. */
+        disk_blob_new(disk->arena, size_bytes, used_bytes, label, 2); /* Slot and change. */
     if (!blob) {
         return SIM_ENOMEM;
     }
@@ -118,8 +120,8 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
         memcpy(blob->bytes, data, size_bytes);
     }
     cache(disk, cached, position, blob);
-    disk->used_bytes += (uint64_t)size_bytes - old_bytes;
-    disk->uncovered_bytes += size_bytes;
+    disk->used_bytes += used_bytes - old_bytes;
+    disk->uncovered_bytes += used_bytes;
     change_push(disk, &(struct disk_change){.blob = blob,
                                             .position = position,
                                             .cached_begin = cached->begin,

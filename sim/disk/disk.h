@@ -62,7 +62,8 @@ void sim_disk_set_knobs(struct sim_disk *disk, const struct sim_disk_knobs *knob
  * request returns SIM_ENOMEM until the disk is wiped. */
 SIM_NODISCARD enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file,
                                                 uint64_t position, const void *data,
-                                                uint32_t size_bytes, struct sim_label label);
+                                                uint32_t size_bytes, uint32_t padding_bytes,
+                                                struct sim_label label);
 SIM_NODISCARD enum sim_status sim_disk_do_truncate(struct sim_disk *disk, uint32_t file,
                                                    uint64_t from);
 SIM_NODISCARD enum sim_status sim_disk_do_discard(struct sim_disk *disk, uint32_t file,

@@ -10,7 +10,8 @@ static bool change_tear(struct sim_disk *disk, struct disk_change *change, uint6
     if (blob->size_bytes == 0) {
         return false;
     }
-    struct disk_blob *torn = disk_blob_new(disk->arena, blob->size_bytes, blob->label, 1);
+    struct disk_blob *torn =
+        disk_blob_new(disk->arena, blob->size_bytes, blob->used_bytes, blob->label, 1);
     if (!torn) {
         disk->exhausted = true;
         return false;
@@ -92,7 +93,7 @@ static void reread(struct sim_disk *disk, struct disk_file *file)
     for (size_t i = 0; i < durable->slots.count; i++) {
         struct disk_blob *blob = disk_blob_keep(disk->arena, disk_image_slots(durable)[i]);
         disk_image_slots(cached)[i] = blob;
-        disk->used_bytes += blob ? blob->size_bytes : 0;
+        disk->used_bytes += blob ? blob->used_bytes : 0;
     }
 }
 
@@ -123,7 +124,7 @@ static void rot(struct sim_disk *disk, struct disk_file *file, uint64_t position
     struct disk_blob *blob = disk_image_get(&file->durable, position);
     const bool both = disk_image_get(&file->cached, position) == blob;
     struct disk_blob *rotten =
-        disk_blob_new(disk->arena, blob->size_bytes, blob->label, both ? 2 : 1);
+        disk_blob_new(disk->arena, blob->size_bytes, blob->used_bytes, blob->label, both ? 2 : 1);
     if (!rotten) {
         disk->exhausted = true;
         return;

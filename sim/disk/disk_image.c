@@ -27,7 +27,7 @@ void disk_list_release(struct sim_arena *arena, struct disk_list *list, size_t i
     *list = (struct disk_list){0};
 }
 
-struct disk_blob *disk_blob_new(struct sim_arena *arena, uint32_t size_bytes,
+struct disk_blob *disk_blob_new(struct sim_arena *arena, uint32_t size_bytes, uint64_t used_bytes,
                                 struct sim_label label, uint32_t references)
 {
     if (size_bytes > sim_arena_capacity_bytes(arena)) { /* With 32 bits the sum could wrap. */
@@ -36,6 +36,7 @@ struct disk_blob *disk_blob_new(struct sim_arena *arena, uint32_t size_bytes,
     struct disk_blob *blob = sim_arena_alloc_cold(arena, sizeof *blob + size_bytes);
     if (blob) {
         blob->label = label;
+        blob->used_bytes = used_bytes;
         blob->size_bytes = size_bytes;
         blob->references = references & (UINT32_MAX >> 1);
         blob->whole = true;
@@ -48,7 +49,7 @@ uint64_t disk_image_bytes(const struct disk_image *image, uint64_t begin, uint64
     uint64_t bytes = 0;
     for (uint64_t position = begin; position < end; position++) {
         const struct disk_blob *blob = disk_image_get(image, position);
-        bytes += blob ? blob->size_bytes : 0;
+        bytes += blob ? blob->used_bytes : 0;
     }
     return bytes;
 }

@@ -19,6 +19,7 @@ struct disk_list {
 
 struct disk_blob {
     struct sim_label label;
+    uint64_t used_bytes; /* Of the disk: its bytes and its padding. */
     uint32_t size_bytes;
     uint32_t references : 31;
     uint32_t whole : 1; /* Neither torn nor corrupt: the label is valid. */
@@ -50,7 +51,8 @@ static inline void disk_list_drop_front(struct disk_list *list, size_t count)
 
 /* A blob with uninitialised bytes and this many references; NULL if the arena is full. */
 SIM_NODISCARD struct disk_blob *disk_blob_new(struct sim_arena *arena, uint32_t size_bytes,
-                                              struct sim_label label, uint32_t references);
+                                              uint64_t used_bytes, struct sim_label label,
+                                              uint32_t references);
 
 static inline struct disk_blob *disk_blob_keep(struct sim_arena *arena,
                                                struct disk_blob *blob) /* NULL is kept, too. */

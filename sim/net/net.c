@@ -9,9 +9,10 @@
 /* ---- Messages ----------------------------------------------------------------------------- */
 
 static inline struct sim_message *message_new(struct sim_world *world, uint32_t from, uint32_t to,
-                                              uint32_t kind, const void *data, uint32_t size_bytes)
+                                              uint32_t kind, const void *data, uint32_t data_bytes,
+                                              uint32_t size_bytes)
 {
-    struct sim_message *m = sim_world_alloc_raw(world, sizeof *m + size_bytes);
+    struct sim_message *m = sim_world_alloc_raw(world, sizeof *m + data_bytes);
     if (!m) {
         return NULL;
     }
@@ -19,11 +20,12 @@ static inline struct sim_message *message_new(struct sim_world *world, uint32_t 
                               .to = to,
                               .kind = kind,
                               .size_bytes = size_bytes,
+                              .data_bytes = data_bytes,
                               .sent_ns = world->now_ns,
                               .copies = 1,
                               .keep_alive = world->sending};
-    if (size_bytes > 0) {
-        memcpy(m->data, data, size_bytes);
+    if (data_bytes > 0) {
+        memcpy(m->data, data, data_bytes);
     }
     return m;
 }
@@ -31,7 +33,7 @@ static inline struct sim_message *message_new(struct sim_world *world, uint32_t 
 void sim_net_release(struct sim_world *world, struct sim_message *m)
 {
     if (m && --m->copies == 0) {
-        sim_arena_release(world->arena, m, sizeof *m + m->size_bytes);
+        sim_arena_release(world->arena, m, sizeof *m + m->data_bytes);
     }
 }
 
@@ -176,9 +178,10 @@ static SIM_RARE void adversary(struct sim_world *world, struct sim_link *link,
                                               fate->replay ? link->recorded : NULL};
     for (int i = 0; i < 2; i++) {
         const struct sim_message *original = templates[i];
-        struct sim_message *fake = original ? message_new(world, m->from, m->to, original->kind,
-                                                          original->data, original->size_bytes)
-                                            : NULL;
+        struct sim_message *fake =
+            original ? message_new(world, m->from, m->to, original->kind, original->data,
+                                   original->data_bytes, original->size_bytes)
+                     : NULL;
         if (!fake) {
             continue;
         }
@@ -188,15 +191,16 @@ static SIM_RARE void adversary(struct sim_world *world, struct sim_link *link,
         fake->address = m->address;
         fake->fate = i == 0 ? SIM_FATE_FORGED : SIM_FATE_REPLAYED;
         if (i == 0) {
-            sim_fate_flip(fake->data, fake->size_bytes, fate->noise >> 7);
+            sim_fate_flip(fake->data, fake->data_bytes, fate->noise >> 7);
         }
-        fake->digest = sim_hash_bytes(fake->data, fake->size_bytes);
+        fake->digest = sim_hash_bytes(fake->data, fake->data_bytes);
         account(world, link, fake);
         arrive_at(world, link, fake, when);
     }
     if (knobs->replay_ppm) {
         sim_net_release(world, link->recorded);
-        link->recorded = message_new(world, m->from, m->to, m->kind, m->data, m->size_bytes);
+        link->recorded =
+            message_new(world, m->from, m->to, m->kind, m->data, m->data_bytes, m->size_bytes);
     }
 }
 
@@ -259,14 +263,16 @@ static bool send_fast(struct sim_world *world, struct sim_link *link, struct sim
 }
 
 void sim_net_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t kind,
-                  const void *data, uint32_t size_bytes)
+                  const void *data, uint32_t data_bytes, uint32_t padding_bytes)
 {
+    const uint32_t size_bytes = data_bytes + padding_bytes;
     struct sim_env *sender = &world->nodes[from];
     struct sim_link *link = sender->links ? sender->links[to] : NULL;
     if (SIM_UNLIKELY(!link)) {
         link = sim_net_link_new(world, from, to);
     }
-    struct sim_message *m = link ? message_new(world, from, to, kind, data, size_bytes) : NULL;
+    struct sim_message *m =
+        link ? message_new(world, from, to, kind, data, data_bytes, size_bytes) : NULL;
     if (SIM_UNLIKELY(!m)) {
         return;
     }
@@ -281,9 +287,9 @@ void sim_net_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t 
         stream_fate(link, m, &fate);
     }
     if (SIM_UNLIKELY(m->fate & (SIM_FATE_CORRUPTED | SIM_FATE_TAMPERED))) {
-        sim_fate_flip(m->data, size_bytes, fate.noise);
+        sim_fate_flip(m->data, data_bytes, fate.noise);
     }
-    m->digest = sim_hash_bytes(m->data, size_bytes);
+    m->digest = sim_hash_bytes(m->data, data_bytes);
     account(world, link, m);
 
     uint64_t when = world->now_ns;

@@ -94,7 +94,7 @@ static inline void run_event(struct sim_world *world, struct sim_env *env, uint3
         m = (struct sim_message *)(uintptr_t)data;
         event.from = m->from;
         event.data = m->data;
-        event.size_bytes = m->size_bytes;
+        event.size_bytes = m->data_bytes;
         if (SIM_UNLIKELY(m->kind >= SIM_MESSAGE_SHARED)) {
             if (!read_shared(world, env, m, &operation, &event)) {
                 sim_net_release(world, m);

@@ -54,7 +54,7 @@ static enum sim_keep_alive keep_alive(const struct sim_env *env, uint32_t to, ui
 
 /* `number` is that of sim/plan/messages.h. */
 static void send(struct sim_env *env, uint32_t to, uint32_t number, const void *data,
-                 uint32_t size_bytes)
+                 uint32_t size_bytes, uint32_t padding_bytes)
 {
     struct sim_world *world = env->world;
     if (SIM_UNLIKELY(to >= world->server_count || to == env->id)) {
@@ -62,7 +62,8 @@ static void send(struct sim_env *env, uint32_t to, uint32_t number, const void *
                  to == env->id ? "itself" : "no node");
     }
     if (SIM_UNLIKELY(env->cpu.send_ns || env->cpu.byte_ps)) {
-        env->extra_cpu_ns += env->cpu.send_ns + env->cpu.byte_ps * size_bytes / 1000;
+        env->extra_cpu_ns +=
+            env->cpu.send_ns + env->cpu.byte_ps * (size_bytes + padding_bytes) / 1000;
     }
     world->sending = SIM_NO_KEEP_ALIVE;
     if (world->answering) {
@@ -70,26 +71,39 @@ static void send(struct sim_env *env, uint32_t to, uint32_t number, const void *
     }
     env->messages[number < SIM_TALLIES ? number : SIM_TALLIES - 1] +=
         world->sending == SIM_NO_KEEP_ALIVE;
-    sim_net_send(world, env->id, to, number, data, size_bytes);
+    sim_net_send(world, env->id, to, number, data, size_bytes, padding_bytes);
 }
 
 void sim_send(struct sim_env *env, uint32_t to, uint32_t message_kind, const void *data,
               uint32_t size_bytes)
 {
     assert(message_kind < SIM_MESSAGE_SHARED);
-    send(env, to, message_kind, data, size_bytes);
+    send(env, to, message_kind, data, size_bytes, 0);
 }
 
 void sim_send_as(struct sim_env *env, uint32_t to, const struct sim_protocol *protocol,
                  uint32_t message, const void *data, uint32_t size_bytes)
 {
+    sim_send_padded(env, to, protocol, message, data, size_bytes, 0);
+}
+
+void sim_send_padded(struct sim_env *env, uint32_t to, const struct sim_protocol *protocol,
+                     uint32_t message, const void *data, uint32_t size_bytes,
+                     uint32_t padding_bytes)
+{
+    const struct sim_sink *sink = env->world->trace.sink;
     uint32_t i = 0;
+    assert(padding_bytes <= UINT32_MAX - size_bytes);
     assert(message < SIM_MESSAGE_SHARED);
     while (env->kind->protocols && env->kind->protocols[i] && env->kind->protocols[i] != protocol) {
         i++;
     }
     assert(env->kind->protocols && env->kind->protocols[i]); /* The kind must list it. */
-    send(env, to, env->protocols[i] + message, data, size_bytes);
+    if (SIM_UNLIKELY(sink && sink->sent)) {
+        sink->sent(sink->context, &(struct sim_sent){env->world->now_ns, env->id, to, protocol,
+                                                     message, size_bytes, data});
+    }
+    send(env, to, env->protocols[i] + message, data, size_bytes, padding_bytes);
 }
 
 /* ---- Time --------------------------------------------------------------------------- */
@@ -229,9 +243,16 @@ void sim_release(struct sim_env *env, void *memory)
 enum sim_status sim_disk_write(struct sim_env *env, uint32_t file, uint64_t position,
                                const void *data, uint32_t size_bytes, struct sim_label label)
 {
+    return sim_disk_write_padded(env, file, position, data, size_bytes, 0, label);
+}
+
+enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64_t position,
+                                      const void *data, uint32_t size_bytes, uint32_t padding_bytes,
+                                      struct sim_label label)
+{
     struct sim_world *world = env->world;
     const enum sim_status status =
-        sim_disk_do_write(env->disk, file, position, data, size_bytes, label);
+        sim_disk_do_write(env->disk, file, position, data, size_bytes, padding_bytes, label);
     if (status == SIM_ENOMEM) {
         world->out_of_memory = true;
         return SIM_EIO;
@@ -240,8 +261,8 @@ enum sim_status sim_disk_write(struct sim_env *env, uint32_t file, uint64_t posi
         world->metrics.disk_errors++;
         return status;
     }
-    sim_world_record(world, SIM_REC_WRITE, env->id, SIM_NOBODY, file, size_bytes, position,
-                     sim_trace_fold(label.a, label.b));
+    sim_world_record(world, SIM_REC_WRITE, env->id, SIM_NOBODY, file, size_bytes + padding_bytes,
+                     position, sim_trace_fold(label.a, label.b));
     return SIM_OK;
 }
 
@@ -315,7 +336,7 @@ void sim_reply_words(struct sim_env *env, uint32_t client, uint64_t sequence,
         return;
     }
     sim_response_encode(session << 48 | sequence, answer, words, count, bytes);
-    sim_net_send(world, env->id, node, SIM_MESSAGE_RESPONSE, bytes, (uint32_t)size_bytes);
+    sim_net_send(world, env->id, node, SIM_MESSAGE_RESPONSE, bytes, (uint32_t)size_bytes, 0);
     if (bytes != few) {
         sim_arena_release(world->arena, bytes, size_bytes);
     }

@@ -43,9 +43,9 @@ enum sim_keep_alive { SIM_NO_KEEP_ALIVE, SIM_KEEP_ALIVE, SIM_KEEP_ALIVE_ANSWER }
 struct sim_message {
     uint32_t from;
     uint32_t to;
-    uint32_t kind; /* Of the protocol, or SIM_MESSAGE_REQUEST / _RESPONSE. */
-    uint32_t size_bytes;
-    uint64_t ordinal; /* On its link, from 1. */
+    uint32_t kind;       /* Of the protocol, or SIM_MESSAGE_REQUEST / _RESPONSE. */
+    uint32_t size_bytes; /* On the network: data and padding. */
+    uint64_t ordinal;    /* On its link, from 1. */
     uint64_t sent_ns;
     uint64_t digest;
     uint32_t fate;    /* Flags of enum sim_fate_flag. */
@@ -53,10 +53,11 @@ struct sim_message {
     uint32_t address; /* Of the receiver, as the sender resolved it. */
     uint32_t copies;  /* Pending deliveries and records of adversaries that share this block. */
     bool stream;
-    uint8_t keep_alive;       /* enum sim_keep_alive */
+    uint8_t keep_alive; /* enum sim_keep_alive */
+    uint32_t data_bytes;
     uint64_t start;           /* Its first byte's place in the stream. */
     struct sim_message *next; /* In a stream's list. */
-    uint8_t data[];           /* size_bytes */
+    uint8_t data[];           /* data_bytes */
 };
 
 /* Effective knobs of a link, shared by all links that have the same. */
@@ -336,7 +337,7 @@ void sim_fate_flip(uint8_t *data, uint32_t size_bytes, uint64_t noise); /* One b
 /* ---- net.c ----------------------------------------------------------------------------- */
 /* Send a copy of `data` from a node or client to another. */
 void sim_net_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t kind,
-                  const void *data, uint32_t size_bytes);
+                  const void *data, uint32_t data_bytes, uint32_t padding_bytes);
 void sim_net_arrive(struct sim_world *world, const struct sim_pending *event);
 /* close.c. In this order: tell `node` that `peer` has closed their connection; tell all peers
  * connected to `node`; handle the arrival of such a message. */

@@ -25,9 +25,7 @@ static const struct sim_setting settings[KAFKA_LOAD_SETTINGS] = {
     KAFKA_PRODUCER_SETTINGS(0),
     [KAFKA_LOAD_THROUGHPUT] = KAFKA_NUMBER("throughput", 100, 0, "records a second"),
     [KAFKA_LOAD_RECORDS] = KAFKA_NUMBER("num.records", INT32_MAX, 0, "then it stops"),
-    [KAFKA_LOAD_SIZE] = KAFKA_NUMBER("record.size", 100, 1,
-                                     "bytes of a record, as it counts for "
-                                     "batch.size and buffer.memory"),
+    [KAFKA_LOAD_SIZE] = KAFKA_NUMBER("record.size", 100, 1, "bytes of the value of a record"),
     [KAFKA_LOAD_KEYS] =
         KAFKA_NUMBER("keys", 0, 0, "records have keys from 1 to this; 0: they have none"),
     [KAFKA_LOAD_DURATION] = KAFKA_NUMBER("transaction.duration.ms", 3000, 0,

@@ -34,12 +34,6 @@ struct kafka_around kafka_around(const struct kafka_broker *b, const struct sim_
                                  .bugs = b->bugs};
 }
 
-void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out)
-{
-    assert(!out->full);
-    sim_send_as(env, node, &kafka_protocol, message, out->bytes, out->size);
-}
-
 void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
 {
     struct kafka_slot *slot = kafka_slot(b, partition);

@@ -173,8 +173,7 @@ static inline struct kafka_slot *kafka_slot(const struct kafka_broker *b, uint32
 }
 /* Check the requests that wait for this partition again at the end of the event. */
 void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
-void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out);
-/* The same, to any broker, including this one. */
+/* kafka_send() to any broker, including this one. */
 void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
                        const struct kafka_out *out);
 

@@ -12,7 +12,7 @@
 
 #define ANSWER_BYTES 65536
 #define PART_BYTES 52
-#define PARTITION_BYTES 32768 /* max.partition.fetch.bytes, scaled to records of 8 bytes. */
+#define PARTITION_BYTES 1048576 /* max.partition.fetch.bytes, replica.fetch.max.bytes */
 
 struct reader {
     uint32_t node;

@@ -57,6 +57,7 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
                                      .producer_epoch = batch->epoch,
                                      .sequence = batch->sequence,
                                      .created_ns = batch->created_ns,
+                                     .value_bytes = batch->size_bytes / batch->count,
                                      .values = batch->values};
     kafka_put32(out, (int32_t)(p->routes.first + batch->partition));
     kafka_batch_write(out, &sent);
@@ -129,8 +130,7 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     if (acks != 0) {
         (void)remember_request(p, env, broker);
     }
-    sim_send_as(env, kafka_routes_node(&p->routes, env, broker), &kafka_protocol, KAFKA_PRODUCE,
-                bytes, out.size);
+    kafka_send(env, kafka_routes_node(&p->routes, env, broker), KAFKA_PRODUCE, &out);
     return true;
 }
 

@@ -6,7 +6,7 @@
 #ifndef NODES_KAFKA_COMMON_PROTOCOL_H
 #define NODES_KAFKA_COMMON_PROTOCOL_H
 
-#include "sim/node.h"
+#include "nodes/kafka/common/wire.h"
 
 #define KAFKA_MESSAGES(M)                                                                          \
     M(PRODUCE, "Produce")                                                                          \
@@ -40,5 +40,8 @@ enum kafka_message { KAFKA_MESSAGES(M) KAFKA_MESSAGE_COUNT };
 #undef M
 
 extern const struct sim_protocol kafka_protocol;
+
+/* Send `out`, which must not be full, with its padding. */
+void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out);
 
 #endif

@@ -9,7 +9,8 @@ struct kafka_out {
     uint8_t *bytes;
     uint32_t size;
     uint32_t capacity;
-    bool full; /* A field did not fit; it and all later ones are missing. */
+    uint32_t padding; /* Bytes of records that count on the network, but are not in `bytes`. */
+    bool full;        /* A field did not fit; it and all later ones are missing. */
 };
 
 struct kafka_in {

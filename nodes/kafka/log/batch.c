@@ -7,6 +7,37 @@ static uint32_t checksum(const uint8_t *bytes, uint32_t count)
     return (uint32_t)sim_hash_bytes(bytes + UNCHECKED, kafka_batch_bytes(count) - UNCHECKED);
 }
 
+/* Of a zigzag varint that is not negative. */
+static uint32_t varint_size(uint32_t value)
+{
+    uint32_t size = 1;
+    for (value >>= 6; value > 0; value >>= 7) {
+        size++;
+    }
+    return size;
+}
+
+/* A record is its length; a byte each for attributes, timestamp delta, the null key and the number
+ * of headers; its offset delta; and its value with the length. */
+static uint32_t record_size(uint32_t offset_delta, uint32_t value_bytes)
+{
+    const uint32_t length = 4 + varint_size(offset_delta) + varint_size(value_bytes) + value_bytes;
+    return varint_size(length) + length;
+}
+
+uint32_t kafka_batch_size(const struct kafka_batch *batch)
+{
+    enum { HEADER_BYTES = 61, MARKER_BYTES = 17, SHORT_DELTAS = 64 };
+    static_assert(KAFKA_BATCH_RECORDS <= 8192, "an offset delta has one or two bytes");
+    if (batch->flags & KAFKA_BATCH_CONTROL) {
+        return HEADER_BYTES + MARKER_BYTES;
+    }
+    const uint32_t value_bytes = batch->value_bytes ? batch->value_bytes : 8;
+    const uint32_t first = batch->count < SHORT_DELTAS ? batch->count : SHORT_DELTAS;
+    return HEADER_BYTES + first * record_size(0, value_bytes) +
+           (batch->count - first) * record_size(SHORT_DELTAS, value_bytes);
+}
+
 void kafka_batch_write(struct kafka_out *out, const struct kafka_batch *batch)
 {
     uint8_t *at = kafka_put_space(out, kafka_batch_bytes(batch->count));
@@ -21,8 +52,10 @@ void kafka_batch_write(struct kafka_out *out, const struct kafka_batch *batch)
     sim_put32(at + 32, (uint32_t)batch->producer_epoch);
     sim_put32(at + 36, (uint32_t)batch->sequence);
     sim_put64(at + 40, batch->created_ns);
+    sim_put32(at + 48, batch->value_bytes);
     memcpy(at + KAFKA_BATCH_HEADER, batch->values, 8 * (size_t)batch->count);
     sim_put32(at + 12, checksum(at, batch->count));
+    out->padding += kafka_batch_size(batch) - kafka_batch_bytes(batch->count);
 }
 
 void kafka_batch_view(const uint8_t *bytes, struct kafka_batch *batch)
@@ -35,6 +68,7 @@ void kafka_batch_view(const uint8_t *bytes, struct kafka_batch *batch)
                                   .producer_epoch = (int32_t)sim_get32(bytes + 32),
                                   .sequence = (int32_t)sim_get32(bytes + 36),
                                   .created_ns = sim_get64(bytes + 40),
+                                  .value_bytes = sim_get32(bytes + 48),
                                   .values = bytes + KAFKA_BATCH_HEADER};
 }
 

@@ -1,17 +1,19 @@
 /* A record batch, in messages and on disk:
  *
  *     | base offset 8 | leader epoch 4 | checksum 4 | count 4 | flags 4 | producer id 8 |
- *     | producer epoch 4 | base sequence 4 | created 8 | a word of 8 for each record |
+ *     | producer epoch 4 | base sequence 4 | created 8 | value size 4 | a word of 8 for each record
+ * |
  *
  * These are the fields of Kafka's own header that replication needs. A record is a unique word;
- * keys and payload are not stored. As in Kafka, the checksum does not cover the fields before it,
- * so that the leader can set offset and epoch. */
+ * its payload is not stored, but counts as padding, so that a batch has its real size on the
+ * network and on the disk. As in Kafka, the checksum does not cover the fields before it, so that
+ * the leader can set offset and epoch. */
 #ifndef NODES_KAFKA_LOG_BATCH_H
 #define NODES_KAFKA_LOG_BATCH_H
 
 #include "nodes/kafka/common/wire.h"
 
-#define KAFKA_BATCH_HEADER 48
+#define KAFKA_BATCH_HEADER 52
 #define KAFKA_BATCH_RECORDS 2000 /* At most. */
 
 /* A control batch is the marker that ends a producer's transaction in a partition: one record, 1
@@ -27,9 +29,11 @@ struct kafka_batch {
     int32_t producer_epoch;
     int32_t sequence;      /* Of the first record. */
     uint64_t created_ns;   /* By the producer's wall clock. */
+    uint32_t value_bytes;  /* Size of the value of each record; 0: that of its word. */
     const uint8_t *values; /* Borrowed: `count` words. */
 };
 
+/* The bytes of the layout above. */
 static inline uint32_t kafka_batch_bytes(uint32_t count)
 {
     return KAFKA_BATCH_HEADER + 8 * count;
@@ -40,6 +44,10 @@ static inline uint64_t kafka_batch_value(const struct kafka_batch *batch, uint32
     return sim_get64(batch->values + 8 * (size_t)i);
 }
 
+/* The size in bytes of the batch in Kafka's format (magic 2, no compression, keys or headers). It
+ * depends only on `count`, `value_bytes` and `flags`. */
+uint32_t kafka_batch_size(const struct kafka_batch *batch);
+/* Append the batch, and add the rest of its real size to the padding of `out`. */
 void kafka_batch_write(struct kafka_out *out, const struct kafka_batch *batch);
 /* False if it is cut off or its checksum is wrong. */
 bool kafka_batch_read(struct kafka_in *in, struct kafka_batch *batch);

@@ -164,9 +164,9 @@ enum sim_status kafka_log_append(struct kafka_log *log, struct sim_env *env,
     assert(batch->base == log->leo);
     kafka_batch_write(&out, batch);
     assert(!out.full);
-    const enum sim_status status =
-        sim_disk_write(env, log->file, sim_disk_end(env, log->file), bytes, out.size,
-                       (struct sim_label){(uint64_t)batch->epoch, (uint64_t)batch->base});
+    const enum sim_status status = sim_disk_write_padded(
+        env, log->file, sim_disk_end(env, log->file), bytes, out.size, out.padding,
+        (struct sim_label){(uint64_t)batch->epoch, (uint64_t)batch->base});
     if (status == SIM_OK) {
         assign_epoch(log, env, batch->epoch, batch->base);
         log->leo += batch->count;
@@ -221,12 +221,11 @@ void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t of
 void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t offset, int64_t end,
                     uint32_t max_bytes, bool committed, struct kafka_out *out)
 {
-    const uint32_t before = out->size;
+    uint64_t read_bytes = 0;
     for (uint64_t i = find(log, env, offset); i < sim_disk_end(env, log->file); i++) {
         uint32_t size_bytes;
         const uint8_t *bytes = sim_disk_read(env, log->file, i, &size_bytes);
-        if (!bytes || (int64_t)sim_get64(bytes) >= end || out->capacity - out->size < size_bytes ||
-            (out->size > before && out->size - before + size_bytes > max_bytes)) {
+        if (!bytes || (int64_t)sim_get64(bytes) >= end || out->capacity - out->size < size_bytes) {
             return;
         }
         struct kafka_batch batch;
@@ -234,7 +233,13 @@ void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t of
         if (committed && is_aborted(log, &batch)) {
             continue;
         }
+        const uint32_t real_bytes = kafka_batch_size(&batch);
+        if (read_bytes > 0 && read_bytes + real_bytes > max_bytes) {
+            return;
+        }
+        read_bytes += real_bytes;
         kafka_put_bytes(out, bytes, size_bytes);
+        out->padding += real_bytes - size_bytes;
     }
 }
 

@@ -44,8 +44,9 @@ void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offs
 /* Drop everything and continue at `offset`. */
 void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t offset);
 
-/* Copy batches, starting with the one that contains `offset`: as many as fit and begin below `end`,
- * but at least one if `out` has room for it. `committed`: leave out aborted records. */
+/* Copy batches, starting with the one that contains `offset`: as many as fit into `max_bytes` by
+ * their real size and begin below `end`, but at least one if `out` has room for it. `committed`:
+ * leave out aborted records. */
 void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t offset, int64_t end,
                     uint32_t max_bytes, bool committed, struct kafka_out *out);
 /* The last stable offset: every transaction below it has ended, with its marker committed. */
