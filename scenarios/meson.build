@@ -24,6 +24,8 @@ scenarios_sources = files(
   'format/load_keys.c',
   'format/load_knobs.c',
   'format/load_nodes.c',
+  'format/load_product.c',
+  'format/properties.c',
   'format/load_operations.c',
   'format/load_matrix.c',
   'format/load_over_seeds.c',

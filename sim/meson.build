@@ -131,6 +131,7 @@ sim_sources = files(
   'net/stream_timer.c',
   'net/stream_window.c',
   'plan/checks.c',
+  'plan/configuration.c',
   'plan/codec.c',
   'plan/knob.c',
   'plan/knob_tables.c',

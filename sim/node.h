@@ -78,6 +78,7 @@ uint32_t sim_group_member(const struct sim_env *env, uint32_t i); /* Node number
 /* The same for another group, which a setting of type SIM_SETTING_GROUP names. */
 uint32_t sim_group_size_of(const struct sim_env *env, uint32_t group);
 uint32_t sim_group_member_of(const struct sim_env *env, uint32_t group, uint32_t i);
+uint32_t sim_zone(const struct sim_env *env, uint32_t node); /* The number of any node's zone. */
 
 /* Send a copy of `data`. The network may lose or delay it, and the sender is not told.
  * `message_kind` is an index into the kind's message_names. A node must not send to itself. */
@@ -427,6 +428,8 @@ struct sim_node_kind {
      * as "log_matching"; others are checked only if a scenario names them. NULL-terminated, or
      * NULL: all that Raft guarantees. */
     const char *const *promises;
+    /* Of a kind that models a real product (sim/plan/configuration.h); else NULL. */
+    const struct sim_configuration *configuration;
 };
 
 #endif

@@ -4,6 +4,9 @@ nodes_sources += files(
   'common/bugs.c',
   'common/errors.c',
   'common/protocol.c',
+  'common/version.c',
+  'config/configuration.c',
+  'config/keys.c',
 )
 
 nodes_sources += files(

@@ -76,6 +76,7 @@ static void print_result(const struct run_request *request, const struct scenari
     if (scenario->why) {
         printf("%s\n", scenario->why);
     }
+    scenario_print_notes(scenario, stdout);
     printf("\n");
     story_print(story, world, request->verbose, stdout);
     printf("\n%" PRIu64 " events in %.1f ms, hash %016" PRIx64 "\n", sim_world_events(world),

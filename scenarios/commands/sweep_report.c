@@ -225,6 +225,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
     fprintf(stream, "%s\n%s, seeds %" PRIu64 "..%" PRIu64 "\n",
             scenario->title ? scenario->title : scenario->file, scenario->file,
             report->request->first_seed, report->request->last_seed);
+    scenario_print_notes(scenario, stream);
     print_causes(report, stream);
     print_missing(report, stream);
     print_over_seeds(report, stream);

@@ -117,6 +117,7 @@ static void load_root(struct load *l, const cJSON *tree)
     load_plugins(l, &root);
     load_topology(l, &root);
     load_nodes(l, &root);
+    load_products(l, &root);
     load_clients(l, &root);
     load_links(l, &root);
     load_administrators(l, &root);
@@ -126,6 +127,7 @@ static void load_root(struct load *l, const cJSON *tree)
     load_checks(l, &root);
     load_over_seeds(l, &root);
     load_script_check_times(l, &root);
+    load_review_products(l, &root);
 }
 
 /* ---- Texts ------------------------------------------------------------------------------- */
@@ -201,9 +203,7 @@ enum sim_status scenario_parse(struct scenario *scenario, const char *name, cons
 
 static const char no_memory[] = "out of memory";
 
-/* The file's bytes, to be freed; NULL, with *why, if it cannot be read. Reads one byte more than
- * allowed, to notice that it is too large. */
-static char *read_file(const char *file, size_t *size_bytes, const char **why)
+char *load_read_file(const char *file, size_t *size_bytes, const char **why)
 {
     FILE *stream = strcmp(file, "-") == 0 ? fdopen(dup(STDIN_FILENO), "rb") : fopen(file, "rb");
     if (!stream) {
@@ -227,7 +227,7 @@ enum sim_status scenario_load(struct scenario *scenario, const char *file, const
 {
     const char *why = NULL;
     size_t size_bytes = 0;
-    char *text = read_file(file, &size_bytes, &why);
+    char *text = load_read_file(file, &size_bytes, &why);
     if (text) {
         const enum sim_status status =
             scenario_parse(scenario, file, text, size_bytes, sets, set_count);
@@ -254,6 +254,7 @@ void scenario_release(struct scenario *scenario)
     free(scenario->why);
     free(scenario->lesson);
     free(scenario->answer);
+    free(scenario->without_effect);
     free(scenario->source);
     free(scenario->errors);
     for (uint32_t i = 0; i < scenario->axis_count; i++) {
@@ -263,6 +264,13 @@ void scenario_release(struct scenario *scenario)
     free(scenario->over_seeds);
     sim_plan_release(&scenario->plan);
     memset(scenario, 0, sizeof *scenario);
+}
+
+void scenario_print_notes(const struct scenario *scenario, void *stream)
+{
+    if (scenario->without_effect) {
+        fprintf(stream, "Settings without effect here: %s\n", scenario->without_effect);
+    }
 }
 
 void scenario_print_errors(const struct scenario *scenario, void *stream)

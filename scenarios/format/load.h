@@ -13,6 +13,7 @@
  *     load_cut.c       cut and changed links
  *     load_matrix.c    what a lab varies
  *     load_plugins.c   shared libraries that it names
+ *     load_product.c   settings of kinds that model a real product
  */
 #ifndef SCENARIOS_LOAD_H
 #define SCENARIOS_LOAD_H
@@ -37,7 +38,14 @@ struct load {
     bool groups_are_known; /* If not, an unknown name is no error of its own. */
     bool out_of_memory;
     struct sim_host_knobs host; /* The topology's defaults. */
+    char within[100]; /* Begins each error while another file is read: "server.properties:3: ". */
 };
+
+/* A file's bytes, to be freed; NULL, with *why, if it cannot be read. Reads up to JSON_SIZE_MAX + 1
+ * bytes, so that the caller notices a file that is too large. */
+char *load_read_file(const char *file, size_t *size_bytes, const char **why);
+/* A path relative to the scenario's folder, to be freed; NULL: out of memory. */
+char *load_path(const struct load *l, const char *name);
 
 /* ---- load_keys.c ------------------------------------------------------------------------- */
 
@@ -241,6 +249,11 @@ bool load_setting(struct load *l, const struct json_at *at, const struct sim_set
 /* The number of a setting of a kind; an error at the key if there is none. */
 bool load_setting_name(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
                        uint32_t *setting);
+void load_unknown_setting(struct load *l, const struct json_at *at,
+                          const struct sim_node_kind *kind, const struct suggestion *suggestion);
+/* load_product.c: the first after the nodes, the second after everything else. */
+void load_products(struct load *l, const struct json_at *root);
+void load_review_products(struct load *l, const struct json_at *root);
 bool load_group(struct load *l, const struct json_at *at, uint32_t *group);
 /* The name of a group or of clients, not taken yet. */
 bool load_new_name(struct load *l, const struct json_at *at, uint64_t count, const char **name);

@@ -83,6 +83,12 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
         load_error(l, at, "%s is too long: at most %d characters", setting->name, SIM_TEXT_MAX - 1);
         return false;
     }
+    for (uint32_t i = 0; i < l->plan->text_count; i++) {
+        if (strcmp(l->plan->texts[i], text) == 0) {
+            *value = (struct sim_value){i, i};
+            return true;
+        }
+    }
     char(*row)[SIM_TEXT_MAX] = load_append(l, at, &l->plan->texts, &l->plan->text_count,
                                            SIM_TEXTS_MAX, sizeof *l->plan->texts);
     if (!row) {
@@ -140,16 +146,21 @@ bool load_setting_name(struct load *l, const struct json_at *at, const struct si
         }
         suggest_consider(&suggestion, kind->settings[i].name);
     }
-    if (suggestion.nearest) {
-        load_error_key(l, at,
-                       "%s has no setting \"%.60s\"; did you mean \"%s\"? See `fallacy list "
-                       "nodes %s`",
-                       kind->name, at->key, suggestion.nearest, kind->name);
+    load_unknown_setting(l, at, kind, &suggestion);
+    return false;
+}
+
+void load_unknown_setting(struct load *l, const struct json_at *at,
+                          const struct sim_node_kind *kind, const struct suggestion *suggestion)
+{
+    if (suggestion->nearest) {
+        load_error_key(
+            l, at, "%s has no setting \"%.60s\"; did you mean \"%s\"? See `fallacy list nodes %s`",
+            kind->name, suggestion->word, suggestion->nearest, kind->name);
     } else {
         load_error_key(l, at, "%s has no setting \"%.60s\"; see `fallacy list nodes %s`",
-                       kind->name, at->key, kind->name);
+                       kind->name, suggestion->word, kind->name);
     }
-    return false;
 }
 
 /* All settings except those that name groups, which may come later in the scenario. */
@@ -159,6 +170,9 @@ static void load_config(struct load *l, const struct json_at *at, const struct s
     if (!cJSON_IsObject(at->json)) {
         load_expected(l, at, "an object of settings");
         return;
+    }
+    if (kind->configuration) {
+        return; /* load_products() reads them, once all groups are known. */
     }
     for (const cJSON *json = at->json->child; json; json = json->next) {
         const struct json_at member = {.json = json, .parent = at, .key = json->string};

@@ -18,8 +18,7 @@ bool load_trusted(struct load *l, const struct json_at *at, const char *code)
     return scenario_trusted;
 }
 
-/* Relative to the scenario's folder. To be freed; NULL: out of memory. */
-static char *path_of(const struct load *l, const char *name)
+char *load_path(const struct load *l, const char *name)
 {
     const char *slash = name[0] == '/' ? NULL : strrchr(l->scenario->file, '/');
     const size_t folder = slash ? (size_t)(slash - l->scenario->file) + 1 : 0;
@@ -37,7 +36,7 @@ static void load_plugin(struct load *l, const struct json_at *at)
     if (!load_text(l, at, &name)) {
         return;
     }
-    char *path = path_of(l, name);
+    char *path = load_path(l, name);
     char problem[PLUGIN_PROBLEM_MAX];
     if (!path) {
         l->out_of_memory = true;

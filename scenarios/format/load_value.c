@@ -61,6 +61,7 @@ static void report(struct load *l, const struct json_at *at, bool at_key, const 
         error->line = place.line;
         error->column = place.column;
     }
+    used += snprintf(error->message + used, sizeof error->message - (size_t)used, "%s", l->within);
     vsnprintf(error->message + used, sizeof error->message - (size_t)used, format, arguments);
 }
 

@@ -33,7 +33,8 @@ struct scenario {
     char *why;
     char *lesson; /* NULL if absent, like the next. */
     char *source;
-    char *answer; /* With {NAME} where a measure is to be filled in. */
+    char *answer;         /* With {NAME} where a measure is to be filled in. */
+    char *without_effect; /* Its keys that a product knows and the model ignores; NULL: none. */
     struct sim_plan plan;
     struct scenario_axis *matrix; /* NULL: the scenario is no lab. */
     uint32_t axis_count;
@@ -65,6 +66,8 @@ void scenario_axis_release(struct scenario_axis *axis);
 /* The key of a fault's action, with a summary. NULL for the index after the last. */
 const char *scenario_fault_name(size_t index, const char **summary);
 
+/* Print a line with the settings that have no effect, if there are any. */
+void scenario_print_notes(const struct scenario *scenario, void *stream);
 /* Print the errors to a stream, one line each, as FILE:LINE:COLUMN: PATH: MESSAGE. */
 void scenario_print_errors(const struct scenario *scenario, void *stream);
 

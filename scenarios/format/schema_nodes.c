@@ -137,6 +137,10 @@ static void put_kind(cJSON *defs, cJSON *groups, const struct sim_node_kind *kin
     for (uint32_t i = 0; i < kind->setting_count; i++) {
         put_setting(properties, &kind->settings[i]);
     }
+    /* A product has more keys than its model; only the loader checks those. */
+    if (kind->configuration) {
+        (void)write_object(write_object(settings, "patternProperties"), "[.]");
+    }
     write_bool(settings, "additionalProperties", false);
 
     cJSON *rule = write_element(groups);

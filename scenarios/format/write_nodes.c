@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "sim/plan/configuration.h"
+
 /* ---- Settings ------------------------------------------------------------------------------ */
 
 void write_setting(const struct write *w, cJSON *object, const struct sim_setting *setting,
@@ -36,13 +38,35 @@ void write_setting(const struct write *w, cJSON *object, const struct sim_settin
     }
 }
 
+/* Might the loader give the setting another group's value, if it were left out? */
+static bool differs_elsewhere(const struct sim_plan *plan, const struct sim_plan_node *node,
+                              uint32_t index)
+{
+    const struct sim_setting *setting = &node->kind->settings[index];
+    if (!node->kind->configuration || setting->type == SIM_SETTING_TEXT ||
+        setting->type == SIM_SETTING_GROUP) {
+        return false;
+    }
+    const bool is_version = strcmp(setting->name, node->kind->configuration->version) == 0;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_plan_node *other = sim_group_node(plan, g);
+        const uint32_t i = sim_setting_named(other->kind, setting->name);
+        if (i != SIM_NOBODY && other->settings[i].low != node->settings[index].low &&
+            (is_version || other->kind->configuration == node->kind->configuration)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void write_config(const struct write *w, cJSON *object, const struct sim_plan_node *node)
 {
     cJSON *config = write_object(object, "config");
     for (uint32_t i = 0; i < node->kind->setting_count; i++) {
         const struct sim_setting *setting = &node->kind->settings[i];
-        if (node->settings[i].low != setting->standard.low ||
-            node->settings[i].high != setting->standard.high) {
+        const struct sim_value standard = sim_setting_standard(node, i);
+        if (node->settings[i].low != standard.low || node->settings[i].high != standard.high ||
+            differs_elsewhere(w->plan, node, i)) {
             write_setting(w, config, setting, node->settings[i]);
         }
     }

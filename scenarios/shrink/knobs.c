@@ -1,6 +1,7 @@
 /* Fewer settings: reset values to their defaults, which a scenario need not mention. Each change
  * below returns false if there is nothing to change. */
 #include "scenarios/shrink/shrink.h"
+#include "sim/plan/configuration.h"
 
 #include "scenarios/format/regions.h"
 
@@ -137,19 +138,20 @@ static void set_all(struct sim_plan *plan, uint32_t group, uint32_t setting, str
     }
 }
 
-static bool is_standard(const struct sim_setting *setting, struct sim_value value)
+static bool is_standard(const struct sim_plan_node *node, uint32_t setting)
 {
-    return value.low == setting->standard.low && value.high == setting->standard.high;
+    const struct sim_value standard = sim_setting_standard(node, setting);
+    return node->settings[setting].low == standard.low &&
+           node->settings[setting].high == standard.high;
 }
 
 static bool standard_setting(struct sim_plan *plan, uint32_t group, uint32_t setting)
 {
     const struct sim_plan_node *node = &plan->nodes[plan->groups[group].first_node];
-    if (setting >= node->kind->setting_count ||
-        is_standard(&node->kind->settings[setting], node->settings[setting])) {
+    if (setting >= node->kind->setting_count || is_standard(node, setting)) {
         return false;
     }
-    set_all(plan, group, setting, node->kind->settings[setting].standard);
+    set_all(plan, group, setting, sim_setting_standard(node, setting));
     return true;
 }
 
@@ -162,8 +164,8 @@ static bool half_setting(struct sim_plan *plan, uint32_t group, uint32_t setting
     }
     const struct sim_setting *info = &node->kind->settings[setting];
     const int64_t half = node->settings[setting].low / 2;
-    if (info->type != SIM_SETTING_COUNT || is_standard(info, node->settings[setting]) ||
-        half < info->minimum || half == node->settings[setting].low) {
+    if (info->type != SIM_SETTING_COUNT || is_standard(node, setting) || half < info->minimum ||
+        half == node->settings[setting].low) {
         return false;
     }
     set_all(plan, group, setting, (struct sim_value){half, half});

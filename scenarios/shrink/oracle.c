@@ -8,6 +8,7 @@
 #include "scenarios/commands/outcome.h"
 #include "scenarios/commands/output.h"
 #include "scenarios/shrink/shrink.h"
+#include "sim/plan/configuration.h"
 
 #define RUN_STEPS 500 /* The cost of creating a world, in steps, so that small runs count too. */
 
@@ -245,7 +246,8 @@ bool shrink_try(struct shrink *s, struct sim_plan *candidate)
         s->progress(s);
     }
     char *text = NULL;
-    if (!sim_plan_problem(candidate) && fails_with_luck(s, candidate, &failure)) {
+    if (!sim_plan_problem(candidate) && !sim_plan_is_refused(candidate) &&
+        fails_with_luck(s, candidate, &failure)) {
         cut_duration(candidate, &failure);
         text = settle(s, candidate, &failure);
     }

@@ -17,6 +17,12 @@ uint32_t sim_group_size_of(const struct sim_env *env, uint32_t group)
     return env->world->plan->groups[group].node_count;
 }
 
+uint32_t sim_zone(const struct sim_env *env, uint32_t node)
+{
+    assert(node < env->world->plan->node_count);
+    return env->world->nodes[node].zone;
+}
+
 uint32_t sim_group_member_of(const struct sim_env *env, uint32_t group, uint32_t i)
 {
     assert(i < sim_group_size_of(env, group));

@@ -24,6 +24,7 @@ struct load {
 static const struct sim_setting settings[KAFKA_LOAD_SETTINGS] = {
     KAFKA_PRODUCER_SETTINGS(0),
     [KAFKA_LOAD_THROUGHPUT] = KAFKA_NUMBER("throughput", 100, 0, "records a second"),
+    [KAFKA_LOAD_VERSION] = KAFKA_VERSION_SETTING,
     [KAFKA_LOAD_RECORDS] = KAFKA_NUMBER("num.records", INT32_MAX, 0, "then it stops"),
     [KAFKA_LOAD_SIZE] = KAFKA_NUMBER("record.size", 100, 1, "bytes of the value of a record"),
     [KAFKA_LOAD_KEYS] =
@@ -185,6 +186,7 @@ const struct sim_node_kind kafka_producer_kind = {
     .facts = facts,
     .fact_count = KAFKA_LOAD_FACTS,
     .streams = true,
+    .configuration = &kafka_producer_configuration,
     .hears_closing = true,
     .tells = tells,
     .tell_count = KAFKA_LOAD_TELLS,

@@ -8,6 +8,7 @@
 
 enum kafka_load_setting { /* After those of the producer. */
                           KAFKA_LOAD_THROUGHPUT = KAFKA_PRODUCER_SETTING_COUNT,
+                          KAFKA_LOAD_VERSION,
                           KAFKA_LOAD_RECORDS,
                           KAFKA_LOAD_SIZE,
                           KAFKA_LOAD_KEYS,
@@ -18,6 +19,7 @@ enum kafka_load_setting { /* After those of the producer. */
 
 enum kafka_reader_setting { /* After those of the consumer. */
                             KAFKA_READER_WORK = KAFKA_CONSUMER_SETTING_COUNT,
+                            KAFKA_READER_VERSION,
                             KAFKA_READER_POLLS_ON,
                             KAFKA_READER_SETTINGS
 };

@@ -31,6 +31,7 @@ static const struct sim_fact facts[FACTS] = {
 
 static const struct sim_setting settings[KAFKA_READER_SETTINGS] = {
     KAFKA_CONSUMER_SETTINGS(0),
+    [KAFKA_READER_VERSION] = KAFKA_VERSION_SETTING,
     [KAFKA_READER_WORK] = {.name = "work_per_record",
                            .type = SIM_SETTING_DURATION_RANGE,
                            .maximum = INT64_MAX,
@@ -198,6 +199,7 @@ const struct sim_node_kind kafka_consumer_kind = {
     .fact_count = FACTS,
     .commands = commands,
     .streams = true,
+    .configuration = &kafka_consumer_configuration,
     .hears_closing = true,
     .tells = tells,
     .tell_count = KAFKA_READER_TELLS,

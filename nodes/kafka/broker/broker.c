@@ -184,6 +184,7 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
     b->timers = sim_timers(env, KAFKA_BROKER_TIMERS);
     b->incarnation = (uint64_t)sim_random_u32(env) << 32 | sim_random_u32(env);
     b->epoch = -1;
+    b->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
     b->bugs = kafka_bugs(env, KAFKA_BROKER_BUGS);
     b->previous_epoch = marker && size_bytes == 8 ? (int64_t)sim_get64(marker) : -1;
     sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0); /* The next stop may not be clean. */
@@ -236,6 +237,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .bug_count = KAFKA_BROKER_BUGS,
     .commands = commands,
     .streams = true,
+    .configuration = &kafka_server_configuration,
     .hears_closing = true,
     .tells = tells,
     .tell_count = KAFKA_BROKER_TELLS,

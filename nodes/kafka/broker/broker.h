@@ -19,6 +19,7 @@
 
 enum kafka_broker_setting {
     KAFKA_SET_CONTROLLERS,
+    KAFKA_SET_VERSION,
     KAFKA_SET_HEARTBEAT,
     KAFKA_SET_LAG,
     KAFKA_SET_FETCH_WAIT,
@@ -121,7 +122,8 @@ struct kafka_broker {
     uint32_t self;  /* Place in its group; node.id - 1. */
     uint32_t state; /* enum kafka_broker_state */
     uint32_t timers;
-    uint64_t bugs; /* enum kafka_broker_bug */
+    uint64_t bugs;  /* enum kafka_broker_bug */
+    uint64_t rules; /* enum kafka_rule */
     uint64_t incarnation;
     int64_t epoch;          /* -1: not registered. */
     int64_t previous_epoch; /* Of the last incarnation if it was shut down cleanly, else -1. */

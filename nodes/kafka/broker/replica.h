@@ -8,6 +8,7 @@
 #define NODES_KAFKA_BROKER_REPLICA_H
 
 #include "nodes/kafka/common/bugs.h"
+#include "nodes/kafka/common/version.h"
 #include "nodes/kafka/log/log.h"
 #include "nodes/kafka/metadata/image.h"
 

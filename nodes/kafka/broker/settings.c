@@ -4,6 +4,7 @@
 const struct sim_setting kafka_broker_settings[KAFKA_SET_COUNT] = {
     [KAFKA_SET_CONTROLLERS] =
         KAFKA_SERVERS("controller.quorum.bootstrap.servers", "the group of its controllers"),
+    [KAFKA_SET_VERSION] = KAFKA_VERSION_SETTING,
     [KAFKA_SET_HEARTBEAT] = KAFKA_NUMBER("broker.heartbeat.interval.ms", 2000, 1,
                                          "between two heartbeats to the controller"),
     [KAFKA_SET_LAG] = KAFKA_NUMBER("replica.lag.time.max.ms", 30000, 1,

@@ -4,6 +4,12 @@
 #define NODES_KAFKA_COMMON_SETTINGS_H
 
 #include "nodes/kafka/common/protocol.h"
+#include "nodes/kafka/common/version.h"
+
+/* For the `configuration` of a kind: brokers and controllers, producers, consumers. */
+extern const struct sim_configuration kafka_server_configuration;
+extern const struct sim_configuration kafka_producer_configuration;
+extern const struct sim_configuration kafka_consumer_configuration;
 
 #define KAFKA_NUMBER(setting, default_value, least, text)                                          \
     {                                                                                              \

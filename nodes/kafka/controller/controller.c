@@ -32,6 +32,7 @@ static const struct sim_setting settings[KAFKA_CONTROLLER_SETTINGS] = {
                      "a request without an answer is sent again"),
     [KAFKA_CONTROLLER_BACKOFF] =
         KAFKA_NUMBER("controller.quorum.retry.backoff.ms", 20, 1, "pause after a refused request"),
+    [KAFKA_CONTROLLER_VERSION] = KAFKA_VERSION_SETTING,
     [KAFKA_CONTROLLER_SESSION] =
         KAFKA_NUMBER("broker.session.timeout.ms", 9000, 1,
                      "a broker without a heartbeat for this long is fenced"),
@@ -284,6 +285,7 @@ static void boot(struct kafka_controller *c, struct sim_env *env)
         .request_ns = kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT),
         .backoff_ns = kafka_ms(env, KAFKA_CONTROLLER_BACKOFF)};
     c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);
+    c->rules = kafka_rules(sim_setting(env, KAFKA_CONTROLLER_VERSION));
     c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
     kafka_image_init(&c->image);
     kafka_quorum_boot(&c->quorum, env, &times, c->bugs);
@@ -320,6 +322,7 @@ const struct sim_node_kind kafka_controller_kind = {
     .facts = facts,
     .fact_count = KAFKA_CONTROLLER_FACTS,
     .streams = true,
+    .configuration = &kafka_server_configuration,
     .hears_closing = true,
     .bugs = kafka_controller_bugs,
     .bug_count = KAFKA_CONTROLLER_BUGS,

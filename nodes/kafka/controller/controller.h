@@ -12,6 +12,7 @@
 #define NODES_KAFKA_CONTROLLER_CONTROLLER_H
 
 #include "nodes/kafka/common/bugs.h"
+#include "nodes/kafka/common/version.h"
 #include "nodes/kafka/kraft/quorum.h"
 #include "nodes/kafka/metadata/elect.h"
 
@@ -21,6 +22,7 @@ enum kafka_controller_setting {
     KAFKA_CONTROLLER_LINGER,
     KAFKA_CONTROLLER_REQUEST_TIMEOUT,
     KAFKA_CONTROLLER_BACKOFF,
+    KAFKA_CONTROLLER_VERSION,
     KAFKA_CONTROLLER_SESSION,
     KAFKA_CONTROLLER_TOPICS,
     KAFKA_CONTROLLER_PARTITIONS,
@@ -68,6 +70,7 @@ struct kafka_controller {
     struct kafka_quorum quorum;
     struct kafka_image image;
     uint64_t bugs;   /* enum kafka_controller_bug */
+    uint64_t rules;  /* enum kafka_rule */
     int64_t applied; /* The image has all records below this. */
     bool active;
     uint32_t wanted_topics; /* Bit set of enum kafka_own_topic: requested by a broker. */
