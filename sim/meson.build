@@ -38,6 +38,7 @@ sim_sources = files(
   'client/client_service.c',
   'client/client_stale.c',
   'client/history.c',
+  'client/load.c',
   'client/request.c',
   'client/row.c',
   'client/types.c',

@@ -350,6 +350,10 @@ struct sim_tell_info {
 /* `tell` is an index into the kind's tells; a word for each of its fields. */
 void sim_tell(struct sim_env *env, uint32_t tell, const uint64_t *words, uint32_t count);
 
+/* Report to the checks of `group` (SIM_NOBODY: the node's own): for client libraries, which run in
+ * nodes of any kind. The kind of that group defines the type of `observation`. */
+void sim_observe(struct sim_env *env, uint32_t group, const void *observation);
+
 struct sim_told {
     const struct sim_node_kind *kind; /* Of the notifying node. Checks are notified by their own
                                        * group and by the groups that its settings name. */
@@ -387,6 +391,10 @@ struct sim_check_kind {
     void (*finish)(void *state, struct sim_checker *checker);
     const struct sim_figure *figures;
     uint32_t figure_count;
+    /* `node` has called sim_observe() for this group. Other checks may build on what this one
+     * records, so this function is called even if no verdict is wanted. */
+    void (*observed)(void *state, struct sim_checker *checker, uint32_t node,
+                     const void *observation);
 };
 
 /* ---- The kind ----------------------------------------------------------------------- */
@@ -430,6 +438,7 @@ struct sim_node_kind {
     const char *const *promises;
     /* Of a kind that models a real product (sim/plan/configuration.h); else NULL. */
     const struct sim_configuration *configuration;
+    bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
 };
 
 #endif

@@ -73,6 +73,17 @@ void sim_checks_told(struct sim_checks *checks, const struct sim_told *told)
     }
 }
 
+void sim_observe(struct sim_env *env, uint32_t group, const void *observation)
+{
+    struct sim_checks *checks = group == SIM_NOBODY ? env->checks : &env->world->checks[group];
+    for (uint32_t i = 0; i < checks->own_count; i++) {
+        struct sim_checker *c = &checks->own[i];
+        if (c->kind->observed) {
+            c->kind->observed(c->state, c, env->id, observation);
+        }
+    }
+}
+
 void sim_checkers_ended(struct sim_checks *checks, const struct sim_history_row *row)
 {
     for (uint32_t i = 0; i < checks->own_count; i++) {
@@ -263,4 +274,46 @@ const void *sim_checker_state(const struct sim_checker *checker, uint32_t node)
     assert(node < checks->node_count);
     const struct sim_env *env = &checks->world->nodes[node];
     return env->up && !checks->nodes[node].failed ? env->state : NULL;
+}
+
+uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node)
+{
+    assert(node < checker->checks->node_count);
+    return checker->checks->world->nodes[node].data_lost_ns;
+}
+
+static bool is_near(const struct sim_checker *checker, uint32_t group)
+{
+    return group == checker->checks->number || names(checker->checks, group);
+}
+
+struct sim_checker *sim_checker_find(const struct sim_checker *checker, const char *name,
+                                     void **state)
+{
+    const struct sim_world *world = checker->checks->world;
+    for (uint32_t g = 0; g < world->plan->group_count; g++) {
+        for (uint32_t i = 0; i < world->checks[g].own_count; i++) {
+            struct sim_checker *other = &world->checks[g].own[i];
+            if (strcmp(other->kind->name, name) == 0 && is_near(checker, g)) {
+                *state = other->state;
+                return other;
+            }
+        }
+    }
+    return NULL;
+}
+
+int64_t sim_checker_setting_named(const struct sim_checker *checker, const char *name,
+                                  int64_t fallback)
+{
+    const struct sim_plan *plan = checker->checks->world->plan;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_plan_node *node = &plan->nodes[plan->groups[g].first_node];
+        for (uint32_t i = 0; i < node->kind->setting_count; i++) {
+            if (strcmp(node->kind->settings[i].name, name) == 0 && is_near(checker, g)) {
+                return node->settings[i].low;
+            }
+        }
+    }
+    return fallback;
 }

@@ -55,5 +55,14 @@ bool sim_checker_had_time(const struct sim_checker *checker, uint32_t node, uint
 /* The state of a node of these groups, to be read by checks that know its kind; NULL while it is
  * down. */
 const void *sim_checker_state(const struct sim_checker *checker, uint32_t node);
+/* When a power cut or a wipe last took written data from the node's disk; 0: never. */
+uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node);
+
+/* These two search the check's own group and the groups that its settings name. The first finds
+ * another check and its state, or returns NULL; the second the initial value of a setting. */
+struct sim_checker *sim_checker_find(const struct sim_checker *checker, const char *name,
+                                     void **state);
+int64_t sim_checker_setting_named(const struct sim_checker *checker, const char *name,
+                                  int64_t fallback);
 
 #endif

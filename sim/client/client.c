@@ -49,6 +49,9 @@ static bool workload_init(struct sim_world *world, uint32_t index)
 enum sim_status sim_clients_init(struct sim_world *world)
 {
     const uint32_t count = world->node_count - world->server_count;
+    if (!sim_client_service_init(world)) {
+        return SIM_ENOMEM;
+    }
     if (count == 0) {
         return SIM_OK;
     }
@@ -56,7 +59,7 @@ enum sim_status sim_clients_init(struct sim_world *world)
     world->workloads =
         sim_world_alloc(world, world->plan->workload_count * sizeof *world->workloads);
     world->writes = sim_world_alloc(world, world->plan->group_count * sizeof *world->writes);
-    if (!world->clients || !world->workloads || !world->writes || !sim_client_service_init(world)) {
+    if (!world->clients || !world->workloads || !world->writes) {
         return SIM_ENOMEM;
     }
     for (uint32_t i = 0; i < world->plan->workload_count; i++) {
@@ -167,8 +170,13 @@ uint64_t sim_clients_do(struct sim_world *world, uint32_t server, uint32_t funct
 
 void sim_clients_finish(struct sim_world *world)
 {
+    for (uint32_t node = 0; node < world->server_count; node++) {
+        sim_load_forget(&world->nodes[node]);
+    }
     if (world->clients) {
         sim_client_outage_finish(world);
+    }
+    if (world->waits) {
         sim_client_service_finish(world);
     }
     for (uint32_t node = world->server_count; node < world->node_count; node++) {

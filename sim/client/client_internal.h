@@ -156,6 +156,9 @@ void sim_client_service_asked(struct sim_world *world, const struct sim_history_
 /* It has ended, by an answer or without one. */
 void sim_client_service_ended(struct sim_world *world, const struct sim_history_row *row,
                               bool answered);
+/* The same for `count` writes of a node that generates load (load.h). */
+void sim_client_service_load_asked(struct sim_env *env, uint64_t count);
+void sim_client_service_load_ended(struct sim_env *env, uint64_t count, bool answered, bool acked);
 /* The run is over, and open operations have not ended yet. */
 void sim_client_service_finish(struct sim_world *world);
 

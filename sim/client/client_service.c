@@ -18,7 +18,7 @@ struct sim_wait {
     uint64_t failed_ns; /* When an operation last failed without an answer. */
     uint64_t longest_ns;
     uint64_t acked; /* Operations that were answered ok. */
-    uint32_t open;
+    uint64_t open;
 };
 
 /* Order: by group; all its clients, then those of each zone; writes, then reads. */
@@ -68,43 +68,67 @@ static void end_wait(struct sim_world *world, uint32_t group, uint32_t zone, boo
     }
 }
 
-static void asked(struct sim_wait *wait, uint64_t now_ns)
+static void asked(struct sim_wait *wait, uint64_t count, uint64_t now_ns)
 {
-    wait->open++;
+    wait->open += count;
     wait->since_ns = now_ns < wait->since_ns ? now_ns : wait->since_ns;
 }
 
 void sim_client_service_asked(struct sim_world *world, const struct sim_history_row *row)
 {
     const bool reads = sim_row_reads(world, row);
-    asked(wait_of(world, row->group, SIM_NOBODY, reads), world->now_ns);
+    asked(wait_of(world, row->group, SIM_NOBODY, reads), 1, world->now_ns);
     if (world->wait_zones > 0) {
         const uint32_t zone = world->plan->nodes[row->operation.client].zone;
-        asked(wait_of(world, row->group, zone, reads), world->now_ns);
+        asked(wait_of(world, row->group, zone, reads), 1, world->now_ns);
     }
 }
 
-static void ended(struct sim_world *world, const struct sim_history_row *row, uint32_t zone,
-                  bool answered)
+static void ended(struct sim_world *world, uint32_t group, uint32_t zone, bool reads,
+                  uint64_t count, bool answered, bool acked)
 {
-    const bool reads = sim_row_reads(world, row);
-    struct sim_wait *wait = wait_of(world, row->group, zone, reads);
-    wait->open--;
+    struct sim_wait *wait = wait_of(world, group, zone, reads);
+    wait->open -= count;
     if (!answered) {
         wait->failed_ns = world->now_ns;
         return;
     }
-    end_wait(world, row->group, zone, reads, world->now_ns);
-    wait->acked += row->outcome == SIM_OUTCOME_OK;
+    end_wait(world, group, zone, reads, world->now_ns);
+    wait->acked += acked;
     wait->since_ns = wait->open > 0 ? world->now_ns : SIM_NEVER;
 }
 
 void sim_client_service_ended(struct sim_world *world, const struct sim_history_row *row,
                               bool answered)
 {
-    ended(world, row, SIM_NOBODY, answered);
+    const bool reads = sim_row_reads(world, row);
+    const bool acked = row->outcome == SIM_OUTCOME_OK;
+    ended(world, row->group, SIM_NOBODY, reads, 1, answered, acked);
     if (world->wait_zones > 0) {
-        ended(world, row, world->plan->nodes[row->operation.client].zone, answered);
+        ended(world, row->group, world->plan->nodes[row->operation.client].zone, reads, 1, answered,
+              acked);
+    }
+}
+
+void sim_client_service_load_asked(struct sim_env *env, uint64_t count)
+{
+    const struct sim_world *world = env->world;
+    asked(wait_of(world, env->plan->group, SIM_NOBODY, false), count, world->now_ns);
+    if (world->wait_zones > 0) {
+        asked(wait_of(world, env->plan->group, env->plan->zone, false), count, world->now_ns);
+    }
+}
+
+void sim_client_service_load_ended(struct sim_env *env, uint64_t count, bool answered, bool acked)
+{
+    struct sim_world *world = env->world;
+    const struct sim_wait *wait = wait_of(world, env->plan->group, SIM_NOBODY, false);
+    ended(world, env->plan->group, SIM_NOBODY, false, count, answered, acked);
+    if (world->wait_zones > 0) {
+        ended(world, env->plan->group, env->plan->zone, false, count, answered, acked);
+    }
+    if (wait->longest_ns > world->metrics.longest_gap_ns) {
+        world->metrics.longest_gap_ns = wait->longest_ns;
     }
 }
 

@@ -28,6 +28,7 @@ static void take_down(struct sim_world *world, struct sim_activation *a, uint32_
     (kind == SIM_FAULT_KILL ? sim_host_kill : sim_host_crash)(world, node);
     if (kind == SIM_FAULT_WIPE) {
         sim_disk_wipe(env->disk);
+        env->data_lost_ns = world->now_ns;
     }
     a->notes[node] = env->incarnation;
 }

@@ -65,6 +65,13 @@ static struct places places_of(const struct sim_plan *plan)
     for (uint32_t n = plan->node_count; n > 0 && !plan->nodes[n - 1].kind; n--) {
         p.zones |= UINT64_C(1) << plan->nodes[n - 1].zone;
     }
+    for (uint32_t n = 0; n < plan->node_count && plan->nodes[n].kind; n++) {
+        const struct sim_plan_node *node = &plan->nodes[n];
+        if (node->kind->generates_load) {
+            p.groups[node->group / 64] |= UINT64_C(1) << node->group % 64;
+            p.zones |= UINT64_C(1) << node->zone;
+        }
+    }
     for (size_t i = 0; i < WORDS; i++) {
         p.group_count += (size_t)__builtin_popcountll(p.groups[i]);
     }

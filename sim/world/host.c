@@ -262,6 +262,7 @@ static void forget_volatile(struct sim_world *world, struct sim_env *env)
         env->kind->stopped(env->state);
     }
     sim_calls_forget(world, env);
+    sim_load_forget(env);
     memset(env->state, 0, env->kind->state_bytes);
     sim_metrics_look(&world->metrics, env);
     if (env->kind->fact_count > 0) {
@@ -322,6 +323,7 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
     env->up = false;
     forget_volatile(world, env);
     const uint32_t lost = sim_disk_crash(env->disk);
+    env->data_lost_ns = lost > 0 ? world->now_ns : env->data_lost_ns;
     world->metrics.crashes++;
     sim_world_record(world, SIM_REC_CRASH, node, SIM_NOBODY, 0, 0, env->incarnation, lost);
     sim_checks_crashed(world->nodes[node].checks, node);

@@ -175,6 +175,8 @@ struct sim_env {
     uint32_t *messages;        /* SIM_TALLIES */
     uint32_t *protocols;       /* Numbers of the first messages of those that the kind speaks. */
     struct sim_caller *caller; /* NULL: it has called no other group yet. */
+    uint64_t open_writes;      /* Of a node that generates load. */
+    uint64_t data_lost_ns; /* When a power cut or a wipe last took data from its disk; 0: never. */
 };
 
 struct sim_caller;         /* call.c */
@@ -420,6 +422,8 @@ bool sim_calls_timed_out(struct sim_world *world, struct sim_env *env, uint64_t 
                          struct sim_event *event);
 /* The caller has crashed, or the run is over: its open calls end as info. */
 void sim_calls_forget(struct sim_world *world, struct sim_env *env);
+/* The same for the open writes of a node that generates load. */
+void sim_load_forget(struct sim_env *env);
 /* The row of a client's or a node's operation, plus 1, if it is its session's last one; else 0. */
 uint32_t sim_calls_cause(const struct sim_world *world, const struct sim_operation *operation);
 
