@@ -24,6 +24,9 @@
 /* What a pending event of a session stands for. */
 enum sim_client_event { SIM_CLIENT_BEGIN, SIM_CLIENT_TIMEOUT, SIM_CLIENT_RETRY };
 
+/* The choices of the knob "prefer". */
+enum sim_prefer { SIM_PREFER_LAST, SIM_PREFER_NEAREST, SIM_PREFER_ONLY_NEAREST, SIM_PREFER_RANDOM };
+
 struct sim_client {
     struct sim_rng rng;
     uint32_t workload;
@@ -141,6 +144,9 @@ bool sim_row_end(struct sim_world *world, size_t place, enum sim_outcome outcome
 
 /* ---- client_operation.c ------------------------------------------------------------------ */
 
+/* The place of the server that is next nearest to a session after the one at place `after`. The
+ * nearest follows the farthest, and SIM_NOBODY. */
+uint32_t sim_client_nearest(struct sim_world *world, uint32_t node, uint32_t after);
 /* Send the request of the open operation to the session's server, with a time-out. */
 void sim_client_attempt(struct sim_world *world, uint32_t node);
 /* The attempt has timed out. */

@@ -32,7 +32,9 @@ static struct sim_operation draw(struct sim_world *world, uint32_t node)
         sim_workload_function(workload, state->functions, sim_rng_u32(&client->rng));
     const uint64_t key = sim_rng_between(&client->rng, 1, workload->key_count);
     const uint32_t place = sim_rng_u32(&client->rng);
-    if (client->sequence == 0) { /* Its first server; later it stays with the one that answered. */
+    if (workload->prefer == SIM_PREFER_NEAREST || workload->prefer == SIM_PREFER_ONLY_NEAREST) {
+        client->server = client->turn = sim_client_nearest(world, node, SIM_NOBODY);
+    } else if (client->sequence == 0 || workload->prefer == SIM_PREFER_RANDOM) {
         const uint32_t size = world->plan->groups[workload->target_group].node_count;
         client->server = workload->stick ? (node - workload->first_client) % size
                                          : (uint32_t)((uint64_t)place * size >> 32);

@@ -8,6 +8,35 @@ static uint32_t server_of(const struct sim_world *world, const struct sim_client
     return world->plan->groups[group].first_node + client->server;
 }
 
+/* Orders servers for a session: its own zone first, then by the delay between the zones. Session i
+ * breaks ties from server i on, which spreads the load. */
+static uint64_t distance(struct sim_world *world, uint32_t node, uint32_t place)
+{
+    const struct sim_plan *plan = world->plan;
+    const struct sim_workload *workload = sim_client_workload(world, sim_client_of(world, node));
+    const struct sim_plan_group *group = &plan->groups[workload->target_group];
+    const uint32_t size = group->node_count;
+    const size_t from = world->nodes[node].zone;
+    const size_t to = world->nodes[group->first_node + place].zone;
+    const uint64_t base_ns = plan->base_ns ? plan->base_ns[from * plan->zone_count + to] : 0;
+    const uint32_t tie = (place + size - (node - workload->first_client) % size) % size;
+    return (from == to ? 0 : base_ns + 1) * size + tie;
+}
+
+uint32_t sim_client_nearest(struct sim_world *world, uint32_t node, uint32_t after)
+{
+    const uint32_t group = sim_client_workload(world, sim_client_of(world, node))->target_group;
+    const uint64_t least = after == SIM_NOBODY ? 0 : distance(world, node, after) + 1;
+    uint32_t best = 0;
+    for (uint32_t place = 1; place < world->plan->groups[group].node_count; place++) {
+        /* Distances below `least` wrap around, and so come last. */
+        if (distance(world, node, place) - least < distance(world, node, best) - least) {
+            best = place;
+        }
+    }
+    return best;
+}
+
 void sim_client_attempt(struct sim_world *world, uint32_t node)
 {
     struct sim_client *client = sim_client_of(world, node);
@@ -108,13 +137,18 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
 /* ---- Answers ------------------------------------------------------------------------------ */
 
 /* Choose the server of the session's next attempt, in this operation or the next one. */
-static void turn(struct sim_world *world, struct sim_client *client, uint64_t hint)
+static void turn(struct sim_world *world, uint32_t node, uint64_t hint)
 {
+    struct sim_client *client = sim_client_of(world, node);
     const struct sim_workload *workload = sim_client_workload(world, client);
     const struct sim_plan_group *group = &world->plan->groups[workload->target_group];
     if (workload->follow_leader && hint >= group->first_node &&
         hint < group->first_node + group->node_count) {
         client->server = (uint32_t)hint - group->first_node;
+    } else if (workload->prefer == SIM_PREFER_ONLY_NEAREST) {
+        client->server = client->turn;
+    } else if (workload->prefer == SIM_PREFER_NEAREST) {
+        client->server = client->turn = sim_client_nearest(world, node, client->turn);
     } else {
         /* Round robin, which hints do not affect. Otherwise two servers that name each other, such
          * as a deposed leader and its last follower, would keep a client from the others. */
@@ -145,7 +179,7 @@ static void try_again(struct sim_world *world, uint32_t node, uint64_t hint)
     client->waiting = false;
     const bool last = row->attempts >= workload->attempts;
     if (!last || workload->attempts == 1) { /* Else it would always ask the same follower. */
-        turn(world, client, hint);
+        turn(world, node, hint);
     }
     if (last) {
         end_unanswered(world, node);
