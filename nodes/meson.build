@@ -11,6 +11,7 @@ foreach folder : [
   'echo',
   'raft',
   'libraft',
+  'zookeeper',
   'kafka',
   'payments',
   'orders',

@@ -116,6 +116,7 @@ if not get_option('core_only')
     'kafka_clients': [scenarios_dep],
     'kafka_cluster': [scenarios_dep],
     'own_operations': [scenarios_dep],
+    'zookeeper': [scenarios_dep],
     'objects': [scenarios_dep],
     'recording': [scenarios_dep],
     'recording_damage': [scenarios_dep],
