@@ -335,18 +335,18 @@ static void add_measures(struct recording *recording, uint64_t seed, const uint6
     }
 }
 
-/* Of all clients of a group, then of those in each zone. */
 static void add_outages(struct recording *recording, const struct recording_result *result)
 {
     const struct sim_plan *plan = recording->plan;
     sqlite3_stmt *add =
-        recording_prepare(recording, "insert into outage values (?, ?, ?, ?, ?, ?)");
+        recording_prepare(recording, "insert into outage values (?, ?, ?, ?, ?, ?, ?)");
     for (size_t i = 0; i < result->outage_count; i++) {
         const struct sim_outage *o = &result->outages[i];
-        recording_row(recording, add, "ittTii", (int64_t)(i + 1), o->reads ? "reads" : "writes",
+        recording_row(recording, add, "ittTTii", (int64_t)(i + 1), o->reads ? "reads" : "writes",
                       plan->groups[o->group].name,
-                      o->zone == SIM_NOBODY ? "" : plan->zones[o->zone].name, (int64_t)o->from_ns,
-                      (int64_t)o->until_ns);
+                      o->clients.scope == SIM_OF_ZONE ? sim_place_name(plan, o->clients) : "",
+                      o->clients.scope == SIM_OF_WORKLOAD ? sim_place_name(plan, o->clients) : "",
+                      (int64_t)o->from_ns, (int64_t)o->until_ns);
     }
     sqlite3_finalize(add);
 }

@@ -28,7 +28,7 @@ static size_t below_interval(size_t count)
 
 struct sample sample_of(int64_t *values, size_t count)
 {
-    struct sample s = {0};
+    struct sample s = {.count = count};
     if (count == 0) {
         return s;
     }

@@ -165,12 +165,13 @@ create table operation (
     kind_id integer not null     -- Of the nodes that were asked: owner of the names of their own
 );                               -- operations.
 create table outage (
-    -- Times of at least 100 ms in which clients of a group waited for writes, or for reads, and none
+    -- Outages: times in which clients of a group waited for writes, or for reads, and none
     -- was answered.
     outage integer primary key,  -- In the order of their ends.
     what text not null,          -- 'writes' or 'reads'
     node_group text not null,
-    zone text,                   -- Of only the clients in this zone; NULL: of all.
+    zone text,                   -- Of only the clients in this zone,
+    workload text,               -- or of this workload; both NULL: of all clients of the group.
     from_ns integer not null,
     until_ns integer not null
 );

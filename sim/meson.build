@@ -4,6 +4,7 @@ sim_sources = files(
   'base/base.c',
   'base/dist.c',
   'base/fixed.c',
+  'base/histogram.c',
   'base/queue.c',
   'base/rng.c',
   'base/snapshot.c',

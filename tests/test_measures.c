@@ -12,13 +12,7 @@ static uint64_t value_of(const struct stage *s, const char *name)
     const size_t count = sim_measure_count(&s->plan);
     cr_assert_leq(count, 256);
     sim_world_measures(s->world, values);
-    for (size_t i = 0; i < count; i++) {
-        const struct sim_measure m = sim_measure_at(&s->plan, i);
-        if (m.metric == wanted.metric && m.group == wanted.group && m.zone == wanted.zone) {
-            return values[i];
-        }
-    }
-    return UINT64_MAX;
+    return values[sim_measure_number(&s->plan, &wanted)];
 }
 
 /* A server that is down for 5 of 60 seconds is one outage, of reads and of writes. */
@@ -39,7 +33,7 @@ Test(measures, an_outage_lasts_until_an_answer)
     for (size_t i = 0; i < count; i++) {
         cr_expect_float_eq((double)outages[i].from_ns, 20e9, 0.2e9);
         cr_expect_float_eq((double)outages[i].until_ns, 25e9, 0.2e9);
-        cr_expect_eq(outages[i].zone, SIM_NOBODY);
+        cr_expect_eq(outages[i].clients.scope, SIM_OF_GROUP);
     }
     stage_end(&s);
 }
@@ -98,7 +92,7 @@ Test(measures, names_are_found_again)
         const struct sim_measure m = sim_measure_at(&s.plan, i);
         struct sim_measure found;
         cr_expect(sim_measure_find(&s.plan, sim_measure_name(&s.plan, &m, false).text, &found));
-        cr_expect(found.metric == m.metric && found.group == m.group && found.zone == m.zone);
+        cr_expect_eq(sim_measure_number(&s.plan, &found), i);
     }
     struct sim_measure found;
     cr_expect(sim_measure_find(&s.plan, "latency_p99", &found));

@@ -171,8 +171,8 @@ Test(own_checks, find_figures)
     const struct sim_world *world = run_world(SEED, NULL);
     const struct sim_found sold = sim_figure_named(world, "sold");
     const struct sim_found asked = sim_figure_named(world, "operations");
-    cr_expect(sold.name && !sold.is_time);
-    cr_expect(sim_figure_named(world, "latency_p50").is_time);
+    cr_expect(sold.name && sold.unit == SIM_UNIT_COUNT);
+    cr_expect(sim_figure_named(world, "latency_p50").unit == SIM_UNIT_NS);
     cr_expect_null(sim_figure_named(world, "bought").name);
     cr_expect_gt(sold.value, asked.value);
 }

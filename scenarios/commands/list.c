@@ -378,25 +378,22 @@ static int list_checks(struct listing *listing)
     return EXIT_MET;
 }
 
-static void put_measure(struct listing *listing, const struct sim_metric_info *info)
+static void put_measure(struct listing *listing, const char *name,
+                        const struct sim_metric_info *info)
 {
-    static const char *const units[] = {[SIM_UNIT_COUNT] = "number",
-                                        [SIM_UNIT_NS] = "duration",
-                                        [SIM_UNIT_BYTES] = "size",
-                                        [SIM_UNIT_NANO_DOLLARS] = "dollars",
-                                        [SIM_UNIT_PPM] = "share"};
-    const struct sim_measure measure = {(uint32_t)(info - sim_metric_infos), SIM_NOBODY,
-                                        SIM_NOBODY};
-    const struct sim_measure_name name = sim_measure_name(NULL, &measure, false);
-    if (!wants(listing, name.text)) {
+    static const char *const units[] = {
+        [SIM_UNIT_COUNT] = "number", [SIM_UNIT_NS] = "duration",
+        [SIM_UNIT_BYTES] = "size",   [SIM_UNIT_NANO_DOLLARS] = "dollars",
+        [SIM_UNIT_PPM] = "share",    [SIM_UNIT_MILLI] = "number"};
+    if (!wants(listing, name)) {
         return;
     }
     if (!listing->json) {
-        printf("%-26s %-9s %s\n", name.text, units[info->unit], info->summary);
+        printf("%-26s %-9s %s\n", name, units[info->unit], info->summary);
         return;
     }
     cJSON *row = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(row, "name", name.text);
+    (void)cJSON_AddStringToObject(row, "name", name);
     (void)cJSON_AddStringToObject(row, "recorded_as", info->name);
     (void)cJSON_AddStringToObject(row, "unit", units[info->unit]);
     (void)cJSON_AddStringToObject(row, "summary", info->summary);
@@ -404,20 +401,43 @@ static void put_measure(struct listing *listing, const struct sim_metric_info *i
     (void)cJSON_AddItemToArray(listing->json, row);
 }
 
-static int list_measures(struct listing *listing)
+static void put_metrics(struct listing *listing, bool of_service)
 {
-    listing->head = "Of a run";
-    for (size_t i = 0; i < sim_metric_count; i++) {
-        if (sim_metric_infos[i].service == 0) {
-            put_measure(listing, &sim_metric_infos[i]);
+    for (uint32_t i = 0; i < sim_metric_count; i++) {
+        if ((sim_metric_infos[i].service > 0) == of_service) {
+            put_measure(listing, sim_measure_name(NULL, &(struct sim_measure){i}, false).text,
+                        &sim_metric_infos[i]);
         }
     }
-    listing->head = "Also of each group (GROUP.write_outage_max) and of the clients of each zone "
-                    "(zone:ZONE.write_outage_max)";
-    for (size_t i = 0; i < sim_metric_count; i++) {
-        if (sim_metric_infos[i].service > 0) {
-            put_measure(listing, &sim_metric_infos[i]);
-        }
+}
+
+static void put_figures(struct listing *listing, const struct sim_node_kind *kind)
+{
+    const struct sim_figure *f;
+    char head[128];
+    char recorded[128];
+    (void)snprintf(head, sizeof head, "Of groups of the kind %s", kind->name);
+    listing->head = head;
+    for (uint32_t i = 0; (f = sim_kind_figure(kind, i)); i++) {
+        (void)snprintf(recorded, sizeof recorded, "%s%s", f->name, f->is_time ? "_ns" : "");
+        put_measure(listing, f->name,
+                    &(struct sim_metric_info){recorded, f->summary,
+                                              f->is_time ? SIM_UNIT_NS : SIM_UNIT_COUNT});
+    }
+    listing->head = NULL;
+}
+
+static int list_measures(struct listing *listing)
+{
+    size_t count;
+    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    listing->head = "Of a run";
+    put_metrics(listing, false);
+    listing->head = "Also of each group, zone and workload with clients: GROUP.acked, "
+                    "zone:ZONE.acked, workload:NAME.acked";
+    put_metrics(listing, true);
+    for (size_t i = 0; i < count; i++) {
+        put_figures(listing, kinds[i]);
     }
     return EXIT_MET;
 }

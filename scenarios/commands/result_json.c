@@ -75,14 +75,14 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     }
     for (size_t i = 0; values && i < count; i++) {
         const struct sim_measure measure = sim_measure_at(plan, i);
-        result_json_u64(metrics, sim_measure_name(plan, &measure, true).text, values[i]);
+        const struct sim_measure_name name = sim_measure_name(plan, &measure, true);
+        if (values[i] == SIM_UNMEASURED) {
+            (void)cJSON_AddNullToObject(metrics, name.text);
+        } else {
+            result_json_u64(metrics, name.text, values[i]);
+        }
     }
     free(values);
-    cJSON *figures = cJSON_AddObjectToObject(object, "figures");
-    struct sim_found found;
-    for (uint32_t i = 0; (found = sim_figure_at(world, i)).name; i++) {
-        result_json_u64(figures, found.name, found.value);
-    }
     return object;
 }
 

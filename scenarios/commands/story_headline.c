@@ -5,27 +5,27 @@
 #include "scenarios/commands/printer.h"
 #include "scenarios/commands/story.h"
 
-/* An outage for the clients of a group, or for those in one zone. */
+/* An outage for the clients of a group, or for those of one zone or workload. */
 struct spell {
     uint32_t group;
-    uint32_t zone; /* SIM_NOBODY: all clients. */
+    struct sim_place clients;
     bool reads;
     size_t count;
     uint64_t total_ns;
     struct sim_outage longest;
 };
 
-static struct spell spell_of(const struct sim_world *world, uint32_t group, uint32_t zone,
-                             bool reads)
+static struct spell spell_of(const struct sim_world *world, uint32_t group,
+                             struct sim_place clients, bool reads)
 {
     size_t count;
-    struct spell spell = {.group = group, .zone = zone, .reads = reads};
+    struct spell spell = {.group = group, .clients = clients, .reads = reads};
     const struct sim_outage *outages = sim_world_outages(world, &count);
-    const uint64_t min_ns = sim_world_outage_min_ns(world);
     for (size_t i = 0; i < count; i++) {
         const struct sim_outage *o = &outages[i];
         const uint64_t length_ns = o->until_ns - o->from_ns;
-        if (o->group == group && o->zone == zone && o->reads == reads && length_ns >= min_ns) {
+        if (o->group == group && o->clients.scope == clients.scope &&
+            o->clients.index == clients.index && o->reads == reads) {
             spell.count++;
             spell.total_ns += length_ns;
             spell.longest =
@@ -44,8 +44,10 @@ static void print_spell(const struct sim_world *world, const struct spell *spell
     const char *of = plan->group_count > 1 ? plan->groups[spell->group].name : "";
     fprintf(stream, "No %s%s%s was %s", spell->reads ? "read" : "write", *of ? " of " : "", of,
             spell->reads ? "answered" : "acknowledged");
-    if (spell->zone != SIM_NOBODY) {
-        fprintf(stream, " to clients in zone %s", plan->zones[spell->zone].name);
+    if (spell->clients.scope != SIM_OF_GROUP) {
+        fprintf(stream, " to clients %s %s",
+                spell->clients.scope == SIM_OF_ZONE ? "in zone" : "of workload",
+                sim_place_name(plan, spell->clients));
     }
     if (spell->count > 1) {
         fprintf(stream, " for %s in all, in %zu outages; the longest lasted %s, from %s",
@@ -67,28 +69,63 @@ static bool is_alike(const struct spell *a, const struct spell *b)
     return more - less <= more / 4;
 }
 
-/* Reads and zones are mentioned separately only if their outages differ. False: there was no
- * outage. */
+/* Do the clients of a workload share a zone that has the same outages? */
+static bool is_told_by_zone(const struct sim_world *world, const struct spell *spell)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    if (spell->clients.scope != SIM_OF_WORKLOAD) {
+        return false;
+    }
+    const uint32_t zone = plan->nodes[plan->workloads[spell->clients.index].first_client].zone;
+    const struct spell of_zone =
+        spell_of(world, spell->group, (struct sim_place){SIM_OF_ZONE, zone}, spell->reads);
+    return is_alike(spell, &of_zone);
+}
+
+/* Print the outages of some clients that differ from those of all clients of the group, and those
+ * of reads only if they differ from those of writes. Returns whether there are outages. */
+static bool print_clients(const struct sim_world *world, uint32_t group, struct sim_place clients,
+                          void *stream)
+{
+    const struct spell own[2] = {spell_of(world, group, clients, false),
+                                 spell_of(world, group, clients, true)};
+    for (int reads = 0; reads < 2; reads++) {
+        const struct spell *spell = &own[reads];
+        const struct spell all =
+            spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, reads);
+        const bool told = (clients.scope != SIM_OF_GROUP && is_alike(spell, &all)) ||
+                          (reads && is_alike(spell, &own[0])) || is_told_by_zone(world, spell);
+        if (spell->count > 0 && !told) {
+            print_spell(world, spell, stream);
+        }
+    }
+    return own[0].count + own[1].count > 0;
+}
+
 static bool print_group(const struct sim_world *world, uint32_t group, void *stream)
 {
     const struct sim_plan *plan = sim_world_plan(world);
-    const struct spell writes = spell_of(world, group, SIM_NOBODY, false);
-    const struct spell reads = spell_of(world, group, SIM_NOBODY, true);
-    if (writes.count > 0) {
-        print_spell(world, &writes, stream);
-    }
-    if (reads.count > 0 && !is_alike(&writes, &reads)) {
-        print_spell(world, &reads, stream);
-    }
-    bool any = writes.count + reads.count > 0;
-    for (uint32_t zone = 0; zone < plan->zone_count; zone++) {
-        const struct spell its = spell_of(world, group, zone, false);
-        if (its.count > 0 && !is_alike(&its, &writes)) {
-            print_spell(world, &its, stream);
-            any = true;
+    bool any = print_clients(world, group, (struct sim_place){SIM_OF_GROUP, group}, stream);
+    for (uint32_t scope = SIM_OF_ZONE; scope <= SIM_OF_WORKLOAD; scope++) {
+        for (struct sim_place place = {scope, 0}; sim_place_name(plan, place); place.index++) {
+            any |= print_clients(world, group, place, stream);
         }
     }
     return any;
+}
+
+/* The start-up is no outage, but a long one must not go unmentioned. */
+static bool print_late_start(const struct sim_plan *plan, const struct sim_metrics *m, void *stream)
+{
+    char text[32];
+    const bool late =
+        m->first_leader_ns < plan->duration_ns && m->first_leader_ns >= SIM_S &&
+        (m->first_fault_ns < m->first_leader_ns || m->first_leader_ns > plan->duration_ns / 4);
+    if (late) {
+        fprintf(stream, "The first leader was elected only after %s; outages count from then.\n",
+                story_time(m->first_leader_ns, text));
+    }
+    return late;
 }
 
 void story_headline(const struct sim_world *world, void *stream)
@@ -100,7 +137,7 @@ void story_headline(const struct sim_world *world, void *stream)
         return;
     }
     fputs(COLOUR_BOLD, stream);
-    bool any = false;
+    bool any = print_late_start(plan, &m, stream);
     for (uint32_t group = 0; group < plan->group_count; group++) {
         any |= print_group(world, group, stream);
     }
@@ -108,8 +145,10 @@ void story_headline(const struct sim_world *world, void *stream)
         fputs("No operation was answered.\n", stream);
     } else if (!any) {
         char text[32];
-        fprintf(stream, "Clients were served all the time; the longest wait for a write was %s.\n",
-                story_time(m.write_outage_max_ns, text));
+        const bool wrote = m.write_outage_max_ns != SIM_UNMEASURED;
+        fprintf(stream, "Clients were served all the time; the longest wait for a %s was %s.\n",
+                wrote ? "write" : "read",
+                story_time(wrote ? m.write_outage_max_ns : m.read_outage_max_ns, text));
     }
     if (m.acked_lost > 0) {
         fprintf(stream, "%" PRIu64 " acknowledged write%s gone.\n", m.acked_lost,

@@ -13,17 +13,7 @@
 
 const char *story_time(uint64_t time_ns, char *text)
 {
-    if (time_ns >= SIM_S) {
-        (void)snprintf(text, 32, "%" PRIu64 ".%03" PRIu64 " s", time_ns / SIM_S,
-                       time_ns % SIM_S / SIM_MS);
-    } else if (time_ns >= SIM_MS) {
-        (void)snprintf(text, 32, "%" PRIu64 ".%02" PRIu64 " ms", time_ns / SIM_MS,
-                       time_ns % SIM_MS / (10 * SIM_US));
-    } else {
-        (void)snprintf(text, 32, "%" PRIu64 ".%02" PRIu64 " us", time_ns / SIM_US,
-                       time_ns % SIM_US / 10);
-    }
-    return text;
+    return sim_measure_text(time_ns, SIM_UNIT_NS, text);
 }
 
 static const char *colour_of(uint32_t verdict, bool met)
@@ -142,7 +132,7 @@ static void print_verdicts(const struct sim_world *world, bool verbose, void *st
 
 static void print_operations(const struct sim_metrics *m, uint64_t duration_ns, void *stream)
 {
-    char text[4][32];
+    char text[3][32];
     if (m->operations == 0) {
         return;
     }
@@ -170,12 +160,9 @@ static void print_operations(const struct sim_metrics *m, uint64_t duration_ns, 
                 story_time(m->latency_p50_ns, text[0]), story_time(m->latency_p99_ns, text[1]),
                 story_time(m->latency_max_ns, text[2]));
     }
-    fprintf(
-        stream,
-        "  availability %.3f %% of the time for writes, %.3f %% for reads; longest time without an "
-        "acknowledged write: %s\n",
-        (double)m->write_availability_ppm / 1e4, (double)m->read_availability_ppm / 1e4,
-        story_time(m->longest_gap_ns, text[3]));
+    fprintf(stream, "  availability writes %s, reads %s\n",
+            sim_measure_text(m->write_availability_ppm, SIM_UNIT_PPM, text[0]),
+            sim_measure_text(m->read_availability_ppm, SIM_UNIT_PPM, text[1]));
 }
 
 /* Print only numbers that are not 0. */
@@ -239,40 +226,34 @@ static void print_others(const struct sim_metrics *m, void *stream)
 
 /* ---- Figures ------------------------------------------------------------------------------ */
 
-/* "8", or "9.300 s" of a time. */
-static const char *figure_text(const struct sim_found *found, char text[32])
-{
-    if (found->is_time) {
-        return story_time(found->value, text);
-    }
-    (void)snprintf(text, 32, "%" PRIu64, found->value);
-    return text;
-}
-
 void story_answer(const char *answer, const struct sim_world *world, void *stream)
 {
     const char *at = answer;
     const char *open;
     while ((open = strchr(at, '{')) && strchr(open, '}')) {
-        char name[SIM_NAME_MAX];
+        char name[sizeof(struct sim_measure_name)];
         char text[32];
         const size_t length = (size_t)(strchr(open, '}') - open) - 1;
         (void)snprintf(name, sizeof name, "%.*s", (int)length, open + 1);
         const struct sim_found found = sim_figure_named(world, name);
         fprintf(stream, "%.*s%s", (int)(open - at), at,
-                found.name ? figure_text(&found, text) : "?");
+                found.name ? sim_measure_text(found.value, found.unit, text) : "?");
         at = open + length + 2;
     }
     fprintf(stream, "%s\n", at);
 }
 
-static void print_figures(const struct sim_world *world, void *stream)
+static void print_figures(const struct sim_world *world, const struct sim_metrics *metrics,
+                          void *stream)
 {
-    struct sim_found found;
+    const struct sim_plan *plan = sim_world_plan(world);
     char text[32];
-    for (uint32_t i = 0; (found = sim_figure_at(world, i)).name; i++) {
-        if (found.value > 0) {
-            fprintf(stream, "  %-12s %s\n", found.name, figure_text(&found, text));
+    for (size_t i = sim_metric_count, count = sim_measure_count(plan); i < count; i++) {
+        const struct sim_measure measure = sim_measure_at(plan, i);
+        const uint64_t value = measure.figure ? sim_world_measure(world, metrics, &measure) : 0;
+        if (value > 0 && value != SIM_UNMEASURED) {
+            fprintf(stream, "  %-12s %s\n", sim_measure_name(plan, &measure, false).text,
+                    sim_measure_text(value, sim_measure_info(plan, &measure).unit, text));
         }
     }
 }
@@ -319,7 +300,7 @@ void story_print(const struct story *story, const struct sim_world *world, bool 
             story_time(sim_world_now_ns(world), text));
     print_operations(&metrics, sim_world_now_ns(world), stream);
     print_others(&metrics, stream);
-    print_figures(world, stream);
+    print_figures(world, &metrics, stream);
     fprintf(stream, "\nVerdicts\n");
     print_verdicts(world, verbose, stream);
 }

@@ -60,36 +60,51 @@ void tally_add(struct tally *tally, const struct sweep_outcome *outcome)
             continue;
         }
         const uint64_t is = measured[sim_measure_number(plan, &o->measure)];
-        *value = o->kind == OVER_SHARE ? bound_is_met(&o->within, is) : (int64_t)is;
+        *value = o->kind == OVER_SHARE ? is != SIM_UNMEASURED && sim_bound_holds(&o->within, is)
+                                       : (int64_t)is;
     }
     tally->count++;
 }
 
+/* The mean times `scale`, rounded away from the bound: "at most 0" must fail for any value above.
+ */
+static uint64_t mean_of(const int64_t *values, size_t count, uint64_t scale,
+                        const struct sim_bound *bound)
+{
+    __extension__ unsigned __int128 sum = 0;
+    for (size_t i = 0; i < count; i++) {
+        sum += (uint64_t)values[i];
+    }
+    const uint64_t mean = (uint64_t)(sum * scale / count);
+    const uint64_t limit = bound->relation == SIM_BETWEEN ? bound->high : bound->value;
+    return mean + (mean == limit && sum * scale % count != 0);
+}
+
 struct tally_verdict tally_judge(struct tally *tally, uint32_t i)
 {
-    static const struct sim_metric_info share = {.unit = SIM_UNIT_PPM};
+    const struct sim_plan *plan = &tally->scenario->plan;
     const struct over_seeds *o = &tally->scenario->over_seeds[i];
     int64_t *values = &tally->values[i * tally->seeds];
     struct tally_verdict verdict = {.is = "no seed has an outcome"};
-    if (tally->count == 0) {
+    size_t unmeasured = 0;
+    for (size_t k = 0; k < tally->count; k++) {
+        unmeasured += (uint64_t)values[k] == SIM_UNMEASURED;
+    }
+    if (unmeasured > 0) {
+        (void)snprintf(verdict.is, sizeof verdict.is, "unmeasured in %zu seeds", unmeasured);
+    }
+    if (tally->count == 0 || unmeasured > 0) {
         return verdict;
     }
-    const struct sample s = sample_of(values, tally->count);
-    uint64_t is = (uint64_t)s.mean;
-    const struct sim_metric_info *info = &sim_metric_infos[o->measure.metric];
-    if (o->kind == OVER_QUANTILE) {
-        is = (uint64_t)sample_quantile(values, tally->count, o->quantile_ppm);
-    } else if (o->kind != OVER_MEAN) {
-        is = 0;
-        for (size_t k = 0; k < tally->count; k++) {
-            is += (uint64_t)values[k];
-        }
-        is = sim_muldiv64(is, SIM_PPM, tally->count);
-        info = &share;
-    }
-    verdict.met = bound_is_met(&o->bound, is);
-    const uint64_t step = info->unit != SIM_UNIT_NS ? 1 : is >= SIM_S ? SIM_MS : SIM_US;
-    const struct bound exact = {.relation = SIM_EQUAL, .value = is > step ? is - is % step : is};
-    (void)snprintf(verdict.is, sizeof verdict.is, "%s", bound_format(&exact, info).text + 3);
+    const uint32_t unit = over_seeds_unit(plan, o);
+    const uint64_t scale = o->kind != OVER_MEAN                               ? SIM_PPM
+                           : unit != sim_measure_info(plan, &o->measure).unit ? 1000
+                                                                              : 1;
+    (void)sample_of(values, tally->count); /* Sorts them. */
+    const uint64_t is = o->kind == OVER_QUANTILE
+                            ? (uint64_t)sample_quantile(values, tally->count, o->quantile_ppm)
+                            : mean_of(values, tally->count, scale, &o->bound);
+    verdict.met = sim_bound_holds(&o->bound, is);
+    sim_measure_text(is, unit, verdict.is);
     return verdict;
 }

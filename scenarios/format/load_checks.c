@@ -112,11 +112,11 @@ static bool all_are_listed(const struct sim_plan *plan, const char *name)
 /* "write_outage_max": "<= 10s", "crashes": 0 */
 static void load_bound(struct load *l, const struct json_at *at, const struct sim_measure *measure)
 {
-    const struct sim_metric_info *info = &sim_metric_infos[measure->metric];
-    struct bound bound = {.relation = SIM_EQUAL};
+    const struct sim_metric_info info = sim_measure_info(l->plan, measure);
+    struct sim_bound bound = {.relation = SIM_EQUAL};
     char problem[UNITS_PROBLEM_MAX];
     uint32_t group;
-    if (cJSON_IsNumber(at->json) && info->unit == SIM_UNIT_COUNT) {
+    if (cJSON_IsNumber(at->json) && info.unit == SIM_UNIT_COUNT) {
         if (!load_count(l, at, 0, JSON_INTEGER_MAX, &bound.value)) {
             return;
         }
@@ -124,7 +124,7 @@ static void load_bound(struct load *l, const struct json_at *at, const struct si
         load_expected(l, at, "a bound such as \"<= 10s\"");
         return;
     } else {
-        const char *wrong = bound_parse(at->json->valuestring, info, &bound, problem);
+        const char *wrong = bound_parse(at->json->valuestring, &info, &bound, problem);
         if (wrong) {
             load_error(l, at, "this bound is not possible: %s", wrong);
             return;
@@ -135,8 +135,7 @@ static void load_bound(struct load *l, const struct json_at *at, const struct si
         group < l->plan->group_count ? sim_plan_add_check(l->plan, group, number) : NULL;
     if (check) {
         check->expected = SIM_HOLDS;
-        check->relation = bound.relation;
-        check->bound = bound.value;
+        check->bound = bound;
     }
     l->out_of_memory |= group < l->plan->group_count && !check;
 }
@@ -145,14 +144,9 @@ static void load_bound(struct load *l, const struct json_at *at, const struct si
 static void load_unknown_expectation(struct load *l, const struct json_at *at)
 {
     struct suggestion suggestion = {.word = at->key};
-    struct sim_measure_name names[256];
-    assert(sim_metric_count <= sizeof names / sizeof *names);
+    struct sim_measure_name name;
     suggest_checks(&suggestion, l->plan);
-    for (uint32_t i = 0; i < sim_metric_count; i++) {
-        const struct sim_measure measure = {i, SIM_NOBODY, SIM_NOBODY};
-        names[i] = sim_measure_name(l->plan, &measure, false);
-        suggest_consider(&suggestion, names[i].text);
-    }
+    suggest_measures(&suggestion, l->plan, &name);
     char nearest[160] = ". See `fallacy list checks` and `fallacy list measures`";
     if (suggestion.nearest) {
         (void)snprintf(nearest, sizeof nearest, "; did you mean \"%s\"?", suggestion.nearest);

@@ -7,6 +7,15 @@
 
 static const struct sim_metric_info share = {.unit = SIM_UNIT_PPM};
 
+uint32_t over_seeds_unit(const struct sim_plan *plan, const struct over_seeds *o)
+{
+    if (o->kind != OVER_MEAN && o->kind != OVER_QUANTILE) {
+        return SIM_UNIT_PPM;
+    }
+    const uint32_t unit = sim_measure_info(plan, &o->measure).unit;
+    return o->kind == OVER_MEAN && unit == SIM_UNIT_COUNT ? SIM_UNIT_MILLI : unit;
+}
+
 /* "mean", "median", "max", "min", "p95", "p99.9" */
 static bool parse_statistic(const char *text, struct over_seeds *o)
 {
@@ -37,7 +46,7 @@ static bool parse_statistic(const char *text, struct over_seeds *o)
 }
 
 static bool load_one_bound(struct load *l, const struct json_at *at,
-                           const struct sim_metric_info *info, struct bound *bound)
+                           const struct sim_metric_info *info, struct sim_bound *bound)
 {
     char problem[UNITS_PROBLEM_MAX];
     if (!cJSON_IsString(at->json)) {
@@ -55,15 +64,16 @@ static bool load_one_bound(struct load *l, const struct json_at *at,
 
 static bool load_of_measure(struct load *l, const struct json_at *at, struct over_seeds *o)
 {
-    const struct sim_metric_info *info = &sim_metric_infos[o->measure.metric];
+    struct sim_metric_info info = sim_measure_info(l->plan, &o->measure);
     char problem[UNITS_PROBLEM_MAX];
     if (parse_statistic(at->key, o)) {
         (void)snprintf(o->words, sizeof o->words, "%s of %s %s", at->key, o->name,
                        cJSON_IsString(at->json) ? at->json->valuestring : "");
-        return load_one_bound(l, at, info, &o->bound);
+        info.unit = over_seeds_unit(l->plan, o);
+        return load_one_bound(l, at, &info, &o->bound);
     }
     o->kind = OVER_SHARE;
-    const char *wrong = bound_parse(at->key, info, &o->within, problem);
+    const char *wrong = bound_parse(at->key, &info, &o->within, problem);
     if (wrong) {
         load_error_key(
             l, at,

@@ -19,11 +19,14 @@ struct over_seeds {
     uint32_t kind;              /* enum over_seeds_kind */
     uint32_t quantile_ppm;      /* QUANTILE; of "max" SIM_PPM. */
     uint32_t verdict;           /* VERDICT */
-    struct bound within;        /* SHARE: what a seed must meet. */
+    struct sim_bound within;    /* SHARE: what a seed must meet. */
     struct sim_measure measure; /* Not of a VERDICT. */
-    struct bound bound;
+    struct sim_bound bound;
     char name[128];  /* Of the measure or the check. */
     char words[240]; /* "p95 of write_outage_max <= 5s" */
 };
+
+/* The unit of its `bound` (enum sim_unit). The mean of whole numbers has a fraction. */
+uint32_t over_seeds_unit(const struct sim_plan *plan, const struct over_seeds *o);
 
 #endif

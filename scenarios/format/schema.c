@@ -11,7 +11,7 @@ static void put_lists(cJSON *defs)
         schema_name(defs, "check", sim_check_infos[i].name);
     }
     for (uint32_t i = 0; i < sim_metric_count; i++) {
-        const struct sim_measure measure = {i, SIM_NOBODY, SIM_NOBODY};
+        const struct sim_measure measure = {i};
         schema_name(defs, "measure", sim_measure_name(NULL, &measure, false).text);
     }
     for (uint32_t i = 0; i < SIM_VERDICT_COUNT; i++) {

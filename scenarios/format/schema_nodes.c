@@ -201,6 +201,9 @@ void schema_kinds(cJSON *defs)
         for (uint32_t k = 0; k < kind->check_count; k++) {
             schema_name(defs, "check", kind->checks[k].name);
         }
+        for (uint32_t k = 0; sim_kind_figure(kind, k); k++) {
+            schema_name(defs, "measure", sim_kind_figure(kind, k)->name);
+        }
         for (uint32_t k = 0; k < kind->fact_count; k++) {
             schema_name(defs, "fact_name", kind->facts[k].name);
             schema_all_names(defs, "fact_word", kind->facts[k].values);

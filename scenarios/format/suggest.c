@@ -61,3 +61,17 @@ void suggest_checks(struct suggestion *suggestion, const struct sim_plan *plan)
         }
     }
 }
+
+void suggest_measures(struct suggestion *suggestion, const struct sim_plan *plan,
+                      struct sim_measure_name *name)
+{
+    for (size_t i = 0, count = sim_measure_count(plan); i < count; i++) {
+        const struct sim_measure measure = sim_measure_at(plan, i);
+        const struct sim_measure_name candidate = sim_measure_name(plan, &measure, false);
+        suggest_consider(suggestion, candidate.text);
+        if (suggestion->nearest == candidate.text) {
+            *name = candidate;
+            suggestion->nearest = name->text;
+        }
+    }
+}

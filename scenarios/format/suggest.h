@@ -22,4 +22,9 @@ void suggest_checks(struct suggestion *suggestion, const struct sim_plan *plan);
  * (Damerau 1964; each place is edited once). Names longer than 63 bytes are infinitely far. */
 size_t suggest_distance(const char *a, const char *b);
 
+/* Consider the measures of a plan. If one is the nearest, `name` holds its text. */
+struct sim_measure_name;
+void suggest_measures(struct suggestion *suggestion, const struct sim_plan *plan,
+                      struct sim_measure_name *name);
+
 #endif

@@ -60,6 +60,7 @@ static const struct unit price_units[] = {{"/TB", 1000000, 1}, {"/GB", G, 1}, {N
 static const struct unit dollar_units[] = {{"", G, 1}, {NULL, 0, 0}};
 static const struct unit frequency_units[] = {
     {"/s", G, 1}, {"/min", G, 60}, {"/h", G, 3600}, {"/d", G, 86400}, {NULL, 0, 0}};
+static const struct unit decimal_units[] = {{"", 1000, 1}, {NULL, 0, 0}};
 static const struct unit count_units[] = {{"", 1, 1}, {NULL, 0, 0}};
 
 static const struct class
@@ -77,6 +78,7 @@ static const struct class
     [UNITS_PRICE] = {"a price", "a price such as \"$0.02/GB\"", price_units},
     [UNITS_DOLLARS] = {"a price", "a price such as \"$0.02\"", dollar_units},
     [UNITS_FREQUENCY] = {"a frequency", "a frequency such as \"50/s\"", frequency_units},
+    [UNITS_DECIMAL] = {"a number", "a number such as \"2.5\"", decimal_units},
     [UNITS_COUNT] = {"a number", "a whole number", count_units},
 };
 
@@ -311,8 +313,9 @@ struct units_text units_format(uint64_t value, enum units_class class)
         /* At most three decimals, and not less than one of the unit. */
         const uint64_t step =
             u->factor >= 1000 && u->factor % 1000 == 0 ? u->factor / 1000 : u->factor;
-        if (u->divisor != 1 || (u->name[0] == '\0' && class != UNITS_COUNT) || value < u->factor ||
-            value % step != 0) {
+        const bool bare = class == UNITS_COUNT || class == UNITS_DECIMAL;
+        if (!bare &&
+            (u->divisor != 1 || u->name[0] == '\0' || value < u->factor || value % step != 0)) {
             continue;
         }
         const uint64_t thousandths = value % u->factor / step;

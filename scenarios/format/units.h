@@ -18,6 +18,7 @@ enum units_class {
     UNITS_PRICE,     /* "$0.02/GB"; 10^-9 dollars for 10^9 bytes */
     UNITS_DOLLARS,   /* "$0.02"; 10^-9 dollars */
     UNITS_FREQUENCY, /* "50/s" "3/min" "10/h"; events in 10^9 seconds, rounded down */
+    UNITS_DECIMAL,   /* A bare number; thousandths. */
     UNITS_COUNT      /* A bare number. */
 };
 

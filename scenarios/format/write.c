@@ -209,13 +209,12 @@ static void write_bound(const struct sim_plan *plan, cJSON *object,
                         const struct sim_plan_check *check)
 {
     const struct sim_measure measure = sim_check_measure(check->group, check->check);
-    const struct sim_metric_info *info = &sim_metric_infos[measure.metric];
+    const struct sim_metric_info info = sim_measure_info(plan, &measure);
     const struct sim_measure_name name = sim_measure_name(plan, &measure, false);
-    const struct bound bound = {check->relation, check->bound};
-    if (info->unit == SIM_UNIT_COUNT && check->relation == SIM_EQUAL) {
-        write_count(object, name.text, check->bound);
+    if (info.unit == SIM_UNIT_COUNT && check->bound.relation == SIM_EQUAL) {
+        write_count(object, name.text, check->bound.value);
     } else {
-        write_text(object, name.text, bound_format(&bound, info).text);
+        write_text(object, name.text, bound_format(&check->bound, &info).text);
     }
 }
 

@@ -62,9 +62,9 @@ static int64_t *place_of(const struct lab *lab, uint32_t cell, uint32_t measure,
     return &lab->values[(cell * (size_t)lab->measure_count + measure) * lab_seed_count(lab) + seed];
 }
 
-static bool is_known(const struct lab *lab, uint32_t cell, uint64_t seed)
+static bool is_known(const struct lab *lab, uint32_t cell, uint32_t measure, uint64_t seed)
 {
-    return lab->known[cell * lab_seed_count(lab) + seed];
+    return (uint64_t)*place_of(lab, cell, measure, seed) != SIM_UNMEASURED;
 }
 
 size_t lab_values(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base,
@@ -72,7 +72,7 @@ size_t lab_values(const struct lab *lab, uint32_t cell, uint32_t measure, uint32
 {
     size_t count = 0;
     for (uint64_t seed = 0; seed < lab_seed_count(lab); seed++) {
-        if (is_known(lab, cell, seed) && (base == cell || is_known(lab, base, seed))) {
+        if (is_known(lab, cell, measure, seed) && is_known(lab, base, measure, seed)) {
             values[count++] = *place_of(lab, cell, measure, seed) -
                               (base == cell ? 0 : *place_of(lab, base, measure, seed));
         }
@@ -104,7 +104,6 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
     if (outcome->impossible || outcome->signal) {
         return;
     }
-    lab->known[lab->cell * lab_seed_count(lab) + seed] = true;
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         *place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
     }
@@ -133,7 +132,8 @@ static int find_measures(struct cell_run *run)
             return EXIT_INPUT;
         }
         run->numbers[m] = sim_measure_number(plan, &measure);
-        lab->infos[m] = &sim_metric_infos[measure.metric];
+        lab->units[m] = sim_measure_info(plan, &measure).unit;
+        lab->names[m] = sim_measure_name(plan, &measure, true);
     }
     return EXIT_MET;
 }
@@ -218,8 +218,10 @@ static bool make_cells(struct lab *lab)
     const size_t runs = lab->cell_count * (size_t)lab_seed_count(lab);
     lab->cells = calloc(lab->cell_count, sizeof *lab->cells);
     lab->values = calloc(runs * lab->measure_count + 1, sizeof *lab->values);
-    lab->known = calloc(runs, sizeof *lab->known);
-    bool good = lab->cells && lab->values && lab->known;
+    bool good = lab->cells && lab->values;
+    for (size_t i = 0; good && i < runs * lab->measure_count; i++) {
+        lab->values[i] = (int64_t)SIM_UNMEASURED;
+    }
     for (uint32_t cell = 0; good && cell < lab->cell_count; cell++) {
         good = cell_sets(lab, cell);
     }
@@ -273,5 +275,4 @@ void lab_release(struct lab *lab)
     }
     free(lab->cells);
     free(lab->values);
-    free(lab->known);
 }

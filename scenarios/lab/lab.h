@@ -30,9 +30,9 @@ struct lab {
     /* Filled in by lab_run(). */
     struct lab_cell *cells;
     uint32_t cell_count;
-    const struct sim_metric_info *infos[LAB_MEASURES_MAX];
+    uint32_t units[LAB_MEASURES_MAX];                /* enum sim_unit */
+    struct sim_measure_name names[LAB_MEASURES_MAX]; /* With their units. */
     int64_t *values; /* By cell, measure and seed; see lab_values(). */
-    bool *known;     /* By cell and seed: the seed has values. */
     bool interrupted;
     /* Called after each seed; may be NULL. */
     void (*arrived)(struct lab *lab, uint32_t cell, const struct scenario *scenario,

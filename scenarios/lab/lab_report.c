@@ -32,10 +32,10 @@ struct scale {
     int decimals;
 };
 
-static struct scale scale_of(const struct sim_metric_info *info, const struct sample *s)
+static struct scale scale_of(uint32_t unit, const struct sample *s)
 {
     const int64_t high = s->high > -s->low ? s->high : -s->low;
-    switch ((enum sim_unit)info->unit) {
+    switch ((enum sim_unit)unit) {
     case SIM_UNIT_NS:
         return high >= 1000000000 ? (struct scale){1e9, " s", 2}
                : high >= 1000000  ? (struct scale){1e6, " ms", 1}
@@ -46,17 +46,27 @@ static struct scale scale_of(const struct sim_metric_info *info, const struct sa
         return high >= 10000000 ? (struct scale){1e9, " $", 2} : (struct scale){1e3, " u$", 3};
     case SIM_UNIT_PPM:
         return (struct scale){1e4, " %", 2};
+    case SIM_UNIT_MILLI:
+        return (struct scale){1e3, "", 2};
     default:
         return (struct scale){1, "", 0};
     }
 }
 
 /* "4.14 s (3.90..4.43)", with signs if it is a difference. */
-static void format_sample(const struct sim_metric_info *info, const struct sample *s, bool sign,
-                          char *text, size_t size_bytes)
+static void format_sample(uint32_t unit, const struct sample *s, bool sign, char *text,
+                          size_t size_bytes)
 {
-    const struct scale scale = scale_of(info, s);
+    const struct scale scale = scale_of(unit, s);
     const int n = scale.decimals;
+    if (!sample_has_interval(s)) {
+        (void)snprintf(text, size_bytes,
+                       s->count == 0 ? "-"
+                       : sign        ? "%+.*f%s"
+                                     : "%.*f%s",
+                       n, (double)s->median / scale.one, scale.name);
+        return;
+    }
     const char *format = sign ? "%+.*f%s (%+.*f..%+.*f)" : "%.*f%s (%.*f..%.*f)";
     (void)snprintf(text, size_bytes, format, n, (double)s->median / scale.one, scale.name, n,
                    (double)s->low / scale.one, n, (double)s->high / scale.one);
@@ -142,7 +152,7 @@ static void print_medians(const struct lab *lab, void *stream)
         for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
             const struct sample s = sample(lab, cell, m, cell);
             if (lab->cells[cell].done > 0) {
-                format_sample(lab->infos[m], &s, false, text_at(&t, cell + 1, column),
+                format_sample(lab->units[m], &s, false, text_at(&t, cell + 1, column),
                               sizeof *t.texts);
             }
         }
@@ -164,14 +174,14 @@ static void print_differences(const struct lab *lab, void *stream)
         for (uint32_t cell = 1; cell < lab->cell_count && lab->cells[cell].done > 0; cell++) {
             char *text = text_at(&t, cell + 1, column);
             const struct sample s = sample(lab, cell, m, 0);
-            format_sample(lab->infos[m], &s, true, text, sizeof *t.texts);
+            format_sample(lab->units[m], &s, true, text, sizeof *t.texts);
             const size_t length = strlen(text);
             (void)snprintf(text + length, TEXT_MAX - length, "%s",
-                           s.low > 0 || s.high < 0 ? " *" : "");
+                           sample_has_interval(&s) && (s.low > 0 || s.high < 0) ? " *" : "");
         }
     }
     fprintf(stream,
-            "\nDifference to the first row, seed by seed; * where it is certain to 95 %%\n");
+            "\nDifference to the first row, seed by seed; * where the interval excludes 0\n");
     table_print(&t, stream);
     free(t.texts);
 }
@@ -195,9 +205,10 @@ void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
 {
     fprintf(stream,
             "%s, seeds %" PRIu64 "..%" PRIu64
-            ": medians, and where they lie to 95 %%; `met`: seeds "
-            "that met every expectation\n\n",
-            lab->file, lab->first_seed, lab->last_seed);
+            ": medians %s; `met`: seeds that met the scenario's `expect`\n\n",
+            lab->file, lab->first_seed, lab->last_seed,
+            lab_seed_count(lab) >= SAMPLE_INTERVAL_MIN ? "and their 95 % intervals"
+                                                       : "(95 % intervals need 6 seeds)");
     print_medians(lab, stream);
     print_differences(lab, stream);
     print_unmet(lab, stream);
@@ -217,6 +228,18 @@ static void put_csv(const char *text, void *stream)
     fputc('"', stream);
 }
 
+static void put_csv_number(bool known, int64_t value, void *stream)
+{
+    fprintf(stream, known ? ",%" PRId64 : ",", value);
+}
+
+static void put_csv_median(const struct sample *s, void *stream)
+{
+    put_csv_number(s->count > 0, s->median, stream);
+    put_csv_number(sample_has_interval(s), s->low, stream);
+    put_csv_number(sample_has_interval(s), s->high, stream);
+}
+
 /* A row for each cell and measure, in the unit that the measure's name ends with. */
 void lab_report_csv(const struct lab *lab, void *stream)
 {
@@ -233,28 +256,29 @@ void lab_report_csv(const struct lab *lab, void *stream)
                 put_csv(lab_value(lab, cell, i), stream);
                 fputc(',', stream);
             }
-            fprintf(stream,
-                    "%s,%" PRIu64 ",%" PRId64 ",%" PRId64 ",%" PRId64 ",%" PRId64 ",%" PRId64
-                    ",%" PRId64 ",%" PRId64 "\n",
-                    lab->infos[m]->name, lab->cells[cell].done, s.median, s.low, s.high, s.mean,
-                    d.median, d.low, d.high);
+            fprintf(stream, "%s,%zu", lab->names[m].text, s.count);
+            put_csv_median(&s, stream);
+            put_csv_number(s.count > 0, s.mean, stream);
+            put_csv_median(&d, stream);
+            fputc('\n', stream);
         }
     }
 }
 
-static void add_number(cJSON *object, const char *name, int64_t value)
+static void add_number(cJSON *object, const char *name, bool known, int64_t value)
 {
     char digits[24];
     (void)snprintf(digits, sizeof digits, "%" PRId64, value);
-    (void)cJSON_AddRawToObject(object, name, digits);
+    (void)cJSON_AddRawToObject(object, name, known ? digits : "null");
 }
 
 static void add_sample(cJSON *object, const struct sample *s)
 {
-    add_number(object, "median", s->median);
-    add_number(object, "low", s->low);
-    add_number(object, "high", s->high);
-    add_number(object, "mean", s->mean);
+    result_json_u64(object, "seeds", s->count);
+    add_number(object, "median", s->count > 0, s->median);
+    add_number(object, "low", sample_has_interval(s), s->low);
+    add_number(object, "high", sample_has_interval(s), s->high);
+    add_number(object, "mean", s->count > 0, s->mean);
 }
 
 static cJSON *cell_json(const struct lab *lab, uint32_t cell)
@@ -262,7 +286,7 @@ static cJSON *cell_json(const struct lab *lab, uint32_t cell)
     cJSON *object = cJSON_CreateObject();
     cJSON *settings = cJSON_AddObjectToObject(object, "settings");
     for (uint32_t i = 0; i < lab->axis_count; i++) {
-        cJSON *value = cJSON_Parse(lab_value(lab, cell, i));
+        cJSON *value = cJSON_ParseWithOpts(lab_value(lab, cell, i), NULL, true);
         value = value ? value : cJSON_CreateString(lab_value(lab, cell, i));
         (void)cJSON_AddItemToObject(settings, lab->axes[i].path, value);
     }
@@ -273,7 +297,7 @@ static cJSON *cell_json(const struct lab *lab, uint32_t cell)
     cJSON *measures = cJSON_AddObjectToObject(object, "measures");
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         const struct sample s = sample(lab, cell, m, cell);
-        cJSON *measure = cJSON_AddObjectToObject(measures, lab->infos[m]->name);
+        cJSON *measure = cJSON_AddObjectToObject(measures, lab->names[m].text);
         add_sample(measure, &s);
         if (cell > 0) {
             const struct sample d = sample(lab, cell, m, 0);

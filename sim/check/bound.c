@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-struct sim_bound {
+struct sim_bound_check {
     uint32_t group;
     uint32_t check;
     struct sim_check_state state;
@@ -24,8 +24,8 @@ bool sim_bounds_init(struct sim_world *world)
     uint32_t count = 0;
     for (uint32_t i = 0; world->bounds && i < plan->check_count; i++) {
         if (sim_check_is_bound(plan->checks[i].check)) {
-            world->bounds[count++] =
-                (struct sim_bound){.group = plan->checks[i].group, .check = plan->checks[i].check};
+            world->bounds[count++] = (struct sim_bound_check){.group = plan->checks[i].group,
+                                                              .check = plan->checks[i].check};
         }
     }
     return world->bounds != NULL;
@@ -48,11 +48,10 @@ static void say_value(char *text, size_t size_bytes, uint32_t unit, uint64_t val
     static const struct {
         uint64_t one;
         const char *name;
-    } units[] = {[SIM_UNIT_COUNT] = {1, ""},
-                 [SIM_UNIT_NS] = {SIM_S, " s"},
-                 [SIM_UNIT_BYTES] = {1000000, " MB"},
-                 [SIM_UNIT_NANO_DOLLARS] = {1000000000, " dollars"},
-                 [SIM_UNIT_PPM] = {10000, " %"}};
+    } units[] = {
+        [SIM_UNIT_COUNT] = {1, ""},          [SIM_UNIT_NS] = {SIM_S, " s"},
+        [SIM_UNIT_BYTES] = {1000000, " MB"}, [SIM_UNIT_NANO_DOLLARS] = {1000000000, " dollars"},
+        [SIM_UNIT_PPM] = {10000, " %"},      [SIM_UNIT_MILLI] = {1000, ""}};
     const uint64_t one = units[unit].one;
     int at = snprintf(text, size_bytes, "%" PRIu64, value / one);
     uint64_t digit = one / 10;
@@ -65,34 +64,39 @@ static void say_value(char *text, size_t size_bytes, uint32_t unit, uint64_t val
     (void)snprintf(text + at, size_bytes - (size_t)at, "%s", units[unit].name);
 }
 
+static bool is_near(uint64_t a, uint64_t b)
+{
+    return (a > b ? a - b : b - a) < SIM_MS;
+}
+
 static void judge(struct sim_world *world, const struct sim_plan_check *check,
                   struct sim_check_state *state, const struct sim_metrics *metrics)
 {
-    static const char *const words[] = {[SIM_AT_MOST] = "at most",
-                                        [SIM_LESS] = "less than",
-                                        [SIM_AT_LEAST] = "at least",
-                                        [SIM_MORE] = "more than",
-                                        [SIM_EQUAL] = "exactly"};
+    static const char *const words[] = {
+        [SIM_AT_MOST] = "at most", [SIM_LESS] = "less than", [SIM_AT_LEAST] = "at least",
+        [SIM_MORE] = "more than",  [SIM_EQUAL] = "exactly",  [SIM_BETWEEN] = "between"};
     const struct sim_measure measure = sim_check_measure(check->group, check->check);
-    const struct sim_metric_info *info = &sim_metric_infos[measure.metric];
-    if ((info->of_answers && metrics->operations_ok == 0) ||
-        (info->service > 0 && metrics->operations == 0)) {
-        state->not_judged = "no operation was answered";
+    const struct sim_bound *bound = &check->bound;
+    const uint32_t unit = sim_measure_info(world->plan, &measure).unit;
+    const uint64_t value = sim_world_measure(world, metrics, &measure);
+    if (value == SIM_UNMEASURED) {
+        state->not_judged = "the run has no operation to measure this by";
         return;
     }
-    char is[64];
-    char bound[64];
-    const uint64_t value = sim_world_measure(world, metrics, &measure);
-    const uint64_t apart = value > check->bound ? value - check->bound : check->bound - value;
-    const bool exact = info->unit == SIM_UNIT_NANO_DOLLARS || apart < SIM_MS;
-    say_value(is, sizeof is, info->unit, value, exact);
-    say_value(bound, sizeof bound, info->unit, check->bound, exact);
+    char text[3][64] = {"", "", ""};
+    const bool exact = unit == SIM_UNIT_NANO_DOLLARS || is_near(value, bound->value) ||
+                       is_near(value, bound->high);
+    say_value(text[0], sizeof *text, unit, value, exact);
+    say_value(text[1], sizeof *text, unit, bound->value, true);
+    if (bound->relation == SIM_BETWEEN) {
+        say_value(text[2], sizeof *text, unit, bound->high, true);
+    }
     state->exercised = 1;
-    state->violated = !sim_relation_holds(check->relation, value, check->bound);
+    state->violated = !sim_bound_holds(bound, value);
     state->at_ns = state->violated ? world->now_ns : 0;
     state->event = state->violated ? world->trace.count : 0;
-    (void)snprintf(state->detail, sizeof state->detail, "%s; to be %s %s", is,
-                   words[check->relation], bound);
+    (void)snprintf(state->detail, sizeof state->detail, "%s; to be %s %s%s%s", text[0],
+                   words[bound->relation], text[1], *text[2] ? " and " : "", text[2]);
 }
 
 void sim_bounds_finish(struct sim_world *world)
@@ -103,7 +107,7 @@ void sim_bounds_finish(struct sim_world *world)
     }
     sim_world_metrics(world, &metrics);
     for (uint32_t i = 0; i < world->bound_count; i++) {
-        struct sim_bound *bound = &world->bounds[i];
+        struct sim_bound_check *bound = &world->bounds[i];
         const struct sim_plan_check *check =
             sim_plan_check(world->plan, bound->group, bound->check);
         if (world->cut_short || world->failed || world->out_of_memory) {

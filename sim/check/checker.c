@@ -11,6 +11,7 @@ struct sim_checker {
     const struct sim_check_kind *kind;
     uint32_t number;
     bool enabled;
+    bool listens; /* A check without a verdict still measures its figures. */
     void *state;
     uint64_t *figures;
     struct sim_ghost_map map;
@@ -31,6 +32,7 @@ bool sim_checkers_init(struct sim_checks *checks)
         c->kind = &kind->checks[i];
         c->number = SIM_CHECKS_OF_KIND + i;
         c->enabled = sim_plan_check(world->plan, checks->number, c->number) != NULL;
+        c->listens = c->enabled || c->kind->figure_count > 0;
         c->verdict.verdict = SIM_VACUOUS;
         c->state = sim_world_alloc(world, c->kind->state_bytes);
         c->figures = sim_world_alloc(world, c->kind->figure_count * sizeof *c->figures);
@@ -42,7 +44,7 @@ static void hear(struct sim_checks *checks, const struct sim_told *told)
 {
     for (uint32_t i = 0; i < checks->own_count; i++) {
         struct sim_checker *c = &checks->own[i];
-        if (c->enabled && c->kind->told) {
+        if (c->listens && c->kind->told) {
             c->kind->told(c->state, c, told);
         }
     }
@@ -88,7 +90,7 @@ void sim_checkers_ended(struct sim_checks *checks, const struct sim_history_row 
 {
     for (uint32_t i = 0; i < checks->own_count; i++) {
         struct sim_checker *c = &checks->own[i];
-        if (c->enabled && c->kind->ended) {
+        if (c->listens && c->kind->ended) {
             c->kind->ended(c->state, c, row);
         }
     }
@@ -141,7 +143,7 @@ void sim_checkers_finish(struct sim_checks *checks)
     const struct sim_world *world = checks->world;
     for (uint32_t i = 0; i < checks->own_count; i++) {
         struct sim_checker *c = &checks->own[i];
-        if (c->enabled && c->kind->finish && !world->out_of_memory && !world->cut_short) {
+        if (c->listens && c->kind->finish && !world->out_of_memory && !world->cut_short) {
             c->kind->finish(c->state, c);
         }
         if (c->enabled) {
@@ -183,10 +185,13 @@ void sim_checker_figure(struct sim_checker *checker, uint32_t figure, uint64_t v
     checker->figures[figure] = value;
 }
 
-uint64_t sim_checkers_figure(const struct sim_checks *checks, uint32_t check, uint32_t figure)
+uint64_t sim_checkers_figure(const struct sim_world *world, uint32_t group, uint32_t figure)
 {
-    assert(check < checks->own_count);
-    return checks->own[check].figures[figure];
+    const struct sim_checker *c = world->checks[group].own;
+    for (; figure >= c->kind->figure_count; c++) {
+        figure -= c->kind->figure_count;
+    }
+    return c->figures[figure];
 }
 
 /* ---- Queries of a check -------------------------------------------------------------------- */

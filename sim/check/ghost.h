@@ -244,7 +244,6 @@ static inline const char *sim_check_client_name(const struct sim_checks *checks,
 bool sim_checkers_init(struct sim_checks *checks); /* False without memory. */
 void sim_checkers_ended(struct sim_checks *checks, const struct sim_history_row *row);
 void sim_checkers_finish(struct sim_checks *checks);
-uint64_t sim_checkers_figure(const struct sim_checks *checks, uint32_t check, uint32_t figure);
 const struct sim_check_state *sim_checkers_state(const struct sim_checks *checks, uint32_t place);
 
 /* ---- ghost.c ------------------------------------------------------------------------------ */

@@ -157,14 +157,31 @@ void sim_client_give_up(struct sim_world *world, uint32_t node);
 /* ---- client_service.c -------------------------------------------------------------------- */
 
 bool sim_client_service_init(struct sim_world *world);
-/* A session has begun an operation. */
-void sim_client_service_asked(struct sim_world *world, const struct sim_history_row *row);
-/* It has ended, by an answer or without one. */
-void sim_client_service_ended(struct sim_world *world, const struct sim_history_row *row,
-                              bool answered);
-/* The same for `count` writes of a node that generates load (load.h). */
-void sim_client_service_load_asked(struct sim_env *env, uint64_t count);
-void sim_client_service_load_ended(struct sim_env *env, uint64_t count, bool answered, bool acked);
+
+struct sim_asker {
+    uint32_t node;  /* The client, or a node that generates load. */
+    uint32_t group; /* The group whose measures count the operation. */
+    bool reads;
+};
+
+static inline struct sim_asker sim_row_asker(const struct sim_world *world,
+                                             const struct sim_history_row *row)
+{
+    return (struct sim_asker){row->operation.client, row->group, sim_row_reads(world, row)};
+}
+
+enum sim_ending {
+    SIM_ENDED_OK,
+    SIM_ENDED_SENT,       /* Done without an acknowledgement, because none was asked for. */
+    SIM_ENDED_REJECTED,   /* A server answered that it did not take place. */
+    SIM_ENDED_UNANSWERED, /* The client gave up. */
+    SIM_ENDED_FORGOTTEN,  /* The client crashed; the time for which it is down is no outage. */
+};
+
+/* `count` operations have begun; one has ended, `latency_ns` after it was due. */
+void sim_client_service_asked(struct sim_world *world, struct sim_asker asker, uint64_t count);
+void sim_client_service_ended(struct sim_world *world, struct sim_asker asker,
+                              enum sim_ending ending, uint64_t latency_ns);
 /* The run is over, and open operations have not ended yet. */
 void sim_client_service_finish(struct sim_world *world);
 

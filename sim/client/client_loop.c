@@ -109,7 +109,7 @@ static void begin(struct sim_world *world, uint32_t node, uint64_t due_ns,
     client->in_doubt = false;
     client->row = place;
     world->metrics.operations++;
-    sim_client_service_asked(world, &world->history[place]);
+    sim_client_service_asked(world, sim_row_asker(world, &world->history[place]), 1);
     sim_client_attempt(world, node);
 }
 

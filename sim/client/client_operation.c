@@ -109,11 +109,13 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
         return;
     }
     const struct sim_history_row *row = &world->history[client->row];
-    sim_client_service_ended(world, row, response != NULL);
+    const enum sim_ending ending = outcome == SIM_OUTCOME_OK ? SIM_ENDED_OK
+                                   : response                ? SIM_ENDED_REJECTED
+                                                             : SIM_ENDED_UNANSWERED;
+    sim_client_service_ended(world, sim_row_asker(world, row), ending, world->now_ns - row->due_ns);
     switch (outcome) {
     case SIM_OUTCOME_OK:
         world->metrics.operations_ok++;
-        sim_histogram_add(&world->latency, world->now_ns - row->due_ns);
         note_known(sim_client_workload(world, client), state, row);
         if (!sim_row_reads(world, row) || is_demanded(world, client)) {
             sim_client_outage_acked(world, sim_client_workload(world, client)->target_group, row);

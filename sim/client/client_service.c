@@ -1,43 +1,81 @@
-/* Availability as clients see it: times in which none of the waiting clients was answered, by group
- * and by the clients' zone.
+/* The service that clients get: outages and latencies, by group, by zone and by workload.
  *
- * A wait for writes begins when a client of the group begins one, and ends when any is answered; if
- * other writes are open then, the next wait begins at once. An operation that fails without an
- * answer does not end the wait, but a cas that found another value does. Reads are measured
- * separately.
+ * A wait for writes begins when a client begins one, and ends when any is answered; if other writes
+ * are open then, the next wait begins at once. An operation that fails without an answer does not
+ * end the wait, but a cas that found another value does. Reads are measured separately.
  *
- * Waits long enough to be an outage on any network are listed. At the end of the run the median
- * latency decides which of them are outages. */
+ * A wait is an outage if it lasts five median latencies, but never below 100 ms, and always from
+ * 1 s: the backlog of a long outage raises the median, and would otherwise hide that outage. */
+#include "sim/base/histogram.h"
 #include "sim/client/client_internal.h"
 
-#define NOTED_NS (100 * SIM_MS)
-#define MEDIANS 5
+#define OUTAGE_MEDIANS 5
+#define OUTAGE_NS_MIN (100 * SIM_MS)
+#define OUTAGE_NS_ALWAYS SIM_S
 
+/* The writes, or the reads, that some clients send to a group. */
 struct sim_wait {
+    uint32_t group;
+    struct sim_place clients;
+    bool reads;
+    bool used;          /* False until the first operation; all other members are 0 until then. */
     uint64_t since_ns;  /* SIM_NEVER: no client waits. */
     uint64_t failed_ns; /* When an operation last failed without an answer. */
     uint64_t longest_ns;
-    uint64_t acked; /* Operations that were answered ok. */
-    uint64_t open;
+    uint64_t open; /* Numbers of operations. */
+    uint64_t unanswered;
+    uint64_t answered;
+    uint64_t acked;
+    uint64_t outages; /* These two are set at the end of the run. */
+    uint64_t outage_ns;
+    struct sim_histogram *latency; /* NULL until an operation succeeds. */
 };
 
-/* Order: by group; all its clients, then those of each zone; writes, then reads. */
-static struct sim_wait *wait_of(const struct sim_world *world, uint32_t group, uint32_t zone,
-                                bool reads)
+static void raise_to(uint64_t *maximum, uint64_t value)
 {
-    const size_t place = zone == SIM_NOBODY ? 0 : zone + (size_t)1;
-    return &world->waits[2 * (group * ((size_t)world->wait_zones + 1) + place) + reads];
+    *maximum = value > *maximum ? value : *maximum;
+}
+
+/* Order: groups, workloads, then the zones of each group; writes before reads. */
+static struct sim_wait *wait_of(const struct sim_world *world, uint32_t group,
+                                struct sim_place clients, bool reads)
+{
+    size_t place = clients.index;
+    if (clients.scope != SIM_OF_GROUP) {
+        place += world->plan->group_count;
+    }
+    if (clients.scope == SIM_OF_ZONE) {
+        place += world->wait_workloads + (size_t)group * world->wait_zones;
+    }
+    return &world->waits[2 * place + reads];
 }
 
 bool sim_client_service_init(struct sim_world *world)
 {
-    world->wait_zones = sim_measures_zones(world->plan) ? world->plan->zone_count : 0;
-    const size_t count = 2 * (size_t)world->plan->group_count * ((size_t)world->wait_zones + 1);
+    const struct sim_plan *plan = world->plan;
+    world->wait_zones = sim_measures_scope(plan, SIM_OF_ZONE) ? plan->zone_count : 0;
+    world->wait_workloads = sim_measures_scope(plan, SIM_OF_WORKLOAD) ? plan->workload_count : 0;
+    const size_t count =
+        2 * (plan->group_count * ((size_t)world->wait_zones + 1) + world->wait_workloads);
     world->waits = sim_world_alloc(world, count * sizeof *world->waits);
-    for (size_t i = 0; world->waits && i < count; i++) {
-        world->waits[i].since_ns = SIM_NEVER;
-    }
+    world->wait_count = world->waits ? count : 0;
     return world->waits != NULL;
+}
+
+/* The places that count an operation; returns their number. */
+static uint32_t places_of(const struct sim_world *world, struct sim_asker asker,
+                          struct sim_place places[3])
+{
+    const struct sim_plan_node *node = &world->plan->nodes[asker.node];
+    uint32_t count = 0;
+    places[count++] = (struct sim_place){SIM_OF_GROUP, asker.group};
+    if (world->wait_zones > 0) {
+        places[count++] = (struct sim_place){SIM_OF_ZONE, node->zone};
+    }
+    if (world->wait_workloads > 0 && !node->kind && node->group < SIM_MEASURED_WORKLOADS_MAX) {
+        places[count++] = (struct sim_place){SIM_OF_WORKLOAD, node->group};
+    }
+    return count;
 }
 
 /* ---- Waiting ------------------------------------------------------------------------------ */
@@ -54,103 +92,106 @@ static SIM_RARE void note(struct sim_world *world, const struct sim_outage *outa
     *place = *outage;
 }
 
-static void end_wait(struct sim_world *world, uint32_t group, uint32_t zone, bool reads,
-                     uint64_t until_ns)
+static void end_wait(struct sim_world *world, struct sim_wait *wait, uint64_t until_ns)
 {
-    struct sim_wait *wait = wait_of(world, group, zone, reads);
     if (wait->since_ns >= until_ns) {
         return;
     }
     const uint64_t length_ns = until_ns - wait->since_ns;
-    wait->longest_ns = length_ns > wait->longest_ns ? length_ns : wait->longest_ns;
-    if (SIM_UNLIKELY(length_ns >= NOTED_NS)) {
-        note(world, &(struct sim_outage){wait->since_ns, until_ns, group, zone, reads});
+    raise_to(&wait->longest_ns, length_ns);
+    if (SIM_UNLIKELY(length_ns >= OUTAGE_NS_MIN)) {
+        note(world, &(struct sim_outage){wait->since_ns, until_ns, wait->group, wait->clients,
+                                         wait->reads});
     }
 }
 
-static void asked(struct sim_wait *wait, uint64_t count, uint64_t now_ns)
+void sim_client_service_asked(struct sim_world *world, struct sim_asker asker, uint64_t count)
 {
-    wait->open += count;
-    wait->since_ns = now_ns < wait->since_ns ? now_ns : wait->since_ns;
-}
-
-void sim_client_service_asked(struct sim_world *world, const struct sim_history_row *row)
-{
-    const bool reads = sim_row_reads(world, row);
-    asked(wait_of(world, row->group, SIM_NOBODY, reads), 1, world->now_ns);
-    if (world->wait_zones > 0) {
-        const uint32_t zone = world->plan->nodes[row->operation.client].zone;
-        asked(wait_of(world, row->group, zone, reads), 1, world->now_ns);
+    struct sim_place places[3];
+    for (uint32_t i = 0, n = places_of(world, asker, places); i < n; i++) {
+        struct sim_wait *wait = wait_of(world, asker.group, places[i], asker.reads);
+        if (SIM_UNLIKELY(!wait->used)) {
+            *wait = (struct sim_wait){asker.group, places[i], asker.reads, true, SIM_NEVER};
+        }
+        wait->open += count;
+        wait->since_ns = world->now_ns < wait->since_ns ? world->now_ns : wait->since_ns;
     }
 }
 
-static void ended(struct sim_world *world, uint32_t group, uint32_t zone, bool reads,
-                  uint64_t count, bool answered, bool acked)
+static void add_latency(struct sim_world *world, struct sim_wait *wait, uint64_t latency_ns)
 {
-    struct sim_wait *wait = wait_of(world, group, zone, reads);
-    wait->open -= count;
-    if (!answered) {
-        wait->failed_ns = world->now_ns;
-        return;
+    if (SIM_UNLIKELY(!wait->latency)) {
+        wait->latency = sim_world_alloc(world, sizeof *wait->latency);
     }
-    end_wait(world, group, zone, reads, world->now_ns);
-    wait->acked += acked;
-    wait->since_ns = wait->open > 0 ? world->now_ns : SIM_NEVER;
-}
-
-void sim_client_service_ended(struct sim_world *world, const struct sim_history_row *row,
-                              bool answered)
-{
-    const bool reads = sim_row_reads(world, row);
-    const bool acked = row->outcome == SIM_OUTCOME_OK;
-    ended(world, row->group, SIM_NOBODY, reads, 1, answered, acked);
-    if (world->wait_zones > 0) {
-        ended(world, row->group, world->plan->nodes[row->operation.client].zone, reads, 1, answered,
-              acked);
+    if (wait->latency) {
+        sim_histogram_add(wait->latency, latency_ns);
     }
 }
 
-void sim_client_service_load_asked(struct sim_env *env, uint64_t count)
+void sim_client_service_ended(struct sim_world *world, struct sim_asker asker,
+                              enum sim_ending ending, uint64_t latency_ns)
 {
-    const struct sim_world *world = env->world;
-    asked(wait_of(world, env->plan->group, SIM_NOBODY, false), count, world->now_ns);
-    if (world->wait_zones > 0) {
-        asked(wait_of(world, env->plan->group, env->plan->zone, false), count, world->now_ns);
-    }
-}
-
-void sim_client_service_load_ended(struct sim_env *env, uint64_t count, bool answered, bool acked)
-{
-    struct sim_world *world = env->world;
-    const struct sim_wait *wait = wait_of(world, env->plan->group, SIM_NOBODY, false);
-    ended(world, env->plan->group, SIM_NOBODY, false, count, answered, acked);
-    if (world->wait_zones > 0) {
-        ended(world, env->plan->group, env->plan->zone, false, count, answered, acked);
-    }
-    if (wait->longest_ns > world->metrics.longest_gap_ns) {
-        world->metrics.longest_gap_ns = wait->longest_ns;
+    struct sim_place places[3];
+    for (uint32_t i = 0, n = places_of(world, asker, places); i < n; i++) {
+        struct sim_wait *wait = wait_of(world, asker.group, places[i], asker.reads);
+        wait->open--;
+        if (ending == SIM_ENDED_UNANSWERED) {
+            wait->unanswered++;
+            wait->failed_ns = world->now_ns;
+            continue;
+        }
+        end_wait(world, wait, world->now_ns);
+        wait->since_ns = wait->open > 0 ? world->now_ns : SIM_NEVER;
+        wait->answered += ending != SIM_ENDED_FORGOTTEN;
+        wait->acked += ending == SIM_ENDED_OK;
+        if (ending == SIM_ENDED_OK || ending == SIM_ENDED_SENT) {
+            add_latency(world, wait, latency_ns);
+        }
     }
 }
 
 /* Waiting before a group has its first leader does not count. */
 void sim_client_service_begins(struct sim_world *world, uint32_t group)
 {
-    for (uint32_t i = 0; world->waits && i < 2 * (world->wait_zones + 1); i++) {
-        struct sim_wait *wait = wait_of(world, group, SIM_NOBODY, false) + i;
-        wait->since_ns = wait->since_ns < world->now_ns ? world->now_ns : wait->since_ns;
+    for (size_t i = 0; i < world->wait_count; i++) {
+        struct sim_wait *wait = &world->waits[i];
+        if (wait->used && wait->group == group && wait->since_ns < world->now_ns) {
+            wait->since_ns = world->now_ns;
+        }
     }
 }
 
-/* In the last phase clients send no requests, so no wait is open at the end. */
-void sim_client_service_finish(struct sim_world *world)
+/* Drop the long waits that are ordinary for their clients, and count the others. */
+static void keep_outages(struct sim_world *world)
 {
-    for (uint32_t i = 0; i < 2 * world->plan->group_count && world->phase < 2; i++) {
-        for (uint32_t z = 0; z <= world->wait_zones; z++) {
-            const uint32_t zone = z == 0 ? SIM_NOBODY : z - 1;
-            const struct sim_wait *wait = wait_of(world, i / 2, zone, i % 2);
-            end_wait(world, i / 2, zone, i % 2, wait->open > 0 ? world->now_ns : wait->failed_ns);
+    size_t kept = 0;
+    for (size_t i = 0; i < world->outage_count; i++) {
+        const struct sim_outage o = world->outages[i];
+        struct sim_wait *wait = wait_of(world, o.group, o.clients, o.reads);
+        const uint64_t length_ns = o.until_ns - o.from_ns;
+        if (length_ns >= OUTAGE_NS_ALWAYS || !wait->latency ||
+            length_ns / OUTAGE_MEDIANS >= sim_histogram_quantile(wait->latency, SIM_PPM / 2)) {
+            wait->outages++;
+            wait->outage_ns += length_ns;
+            sim_arena_will_write(world->arena, &world->outages[kept], sizeof o);
+            world->outages[kept++] = o;
         }
     }
+    world->outage_count = kept;
+}
+
+/* In the last phase clients begin no operations, so a wait ends with its last failure. */
+void sim_client_service_finish(struct sim_world *world)
+{
+    for (size_t i = 0; i < world->wait_count; i++) {
+        struct sim_wait *wait = &world->waits[i];
+        end_wait(world, wait, wait->open > 0 ? world->now_ns : wait->failed_ns);
+        if (wait->clients.scope == SIM_OF_GROUP &&
+            sim_plan_group_kind(world->plan, wait->group)->generates_load) {
+            raise_to(&world->metrics.longest_gap_ns, wait->longest_ns);
+        }
+    }
+    keep_outages(world);
 }
 
 /* ---- What was measured --------------------------------------------------------------------- */
@@ -161,67 +202,92 @@ const struct sim_outage *sim_world_outages(const struct sim_world *world, size_t
     return world->outages;
 }
 
-uint64_t sim_world_outage_min_ns(const struct sim_world *world)
-{
-    const uint64_t median_ns = sim_histogram_quantile(&world->latency, SIM_PPM / 2);
-    return median_ns > NOTED_NS / MEDIANS ? MEDIANS * median_ns : NOTED_NS;
-}
-
+/* The waits of a place together. Outages are those of the group that did worst. */
 struct totals {
+    bool used;
     uint64_t longest_ns;
-    uint64_t total_ns;
-    uint64_t count;
-    uint64_t available_ppm;
+    uint64_t outage_ns;
+    uint64_t outages;
+    uint64_t outage_ppm;
+    uint64_t unanswered;
+    uint64_t answered;
+    uint64_t acked;
+    struct sim_histogram latency;
 };
 
-static struct totals totals_of(const struct sim_world *world, uint32_t group, uint32_t zone,
-                               bool reads)
+static void add(const struct sim_world *world, struct totals *t, const struct sim_wait *wait)
 {
-    struct totals t = {.longest_ns = wait_of(world, group, zone, reads)->longest_ns};
-    const uint64_t min_ns = t.longest_ns >= NOTED_NS ? sim_world_outage_min_ns(world) : SIM_NEVER;
-    for (size_t i = 0; min_ns != SIM_NEVER && i < world->outage_count; i++) {
-        const struct sim_outage *o = &world->outages[i];
-        if (o->group == group && o->zone == zone && o->reads == reads &&
-            o->until_ns - o->from_ns >= min_ns) {
-            t.total_ns += o->until_ns - o->from_ns;
-            t.count++;
-        }
+    uint64_t length_ns = world->now_ns - sim_leadership_begin_ns(world, wait->group);
+    raise_to(&length_ns, wait->outage_ns > 0 ? wait->outage_ns : 1);
+    t->used = true;
+    raise_to(&t->longest_ns, wait->longest_ns);
+    raise_to(&t->outage_ns, wait->outage_ns);
+    raise_to(&t->outages, wait->outages);
+    raise_to(&t->outage_ppm, sim_muldiv64(SIM_PPM, wait->outage_ns, length_ns));
+    t->unanswered += wait->unanswered;
+    t->answered += wait->answered;
+    t->acked += wait->acked;
+    if (wait->latency) {
+        sim_histogram_merge(&t->latency, wait->latency);
     }
-    const uint64_t begin_ns = sim_leadership_begin_ns(world, group);
-    const uint64_t length_ns = world->now_ns > begin_ns ? world->now_ns - begin_ns : 1;
-    t.available_ppm = SIM_PPM - sim_muldiv64(SIM_PPM, t.total_ns, length_ns);
-    return t;
 }
 
-/* Of several groups, report the worst. */
-static void add(struct totals *worst, const struct totals *t)
+/* A place that is not measured separately has the waits of the next wider one. */
+static bool counts_for(const struct sim_world *world, const struct sim_wait *wait,
+                       struct sim_place place)
 {
-    worst->longest_ns = t->longest_ns > worst->longest_ns ? t->longest_ns : worst->longest_ns;
-    worst->total_ns = t->total_ns > worst->total_ns ? t->total_ns : worst->total_ns;
-    worst->count = t->count > worst->count ? t->count : worst->count;
-    worst->available_ppm =
-        t->available_ppm < worst->available_ppm ? t->available_ppm : worst->available_ppm;
+    if (place.scope == SIM_OF_WORKLOAD && world->wait_workloads == 0) {
+        place = (struct sim_place){SIM_OF_GROUP, world->plan->workloads[place.index].target_group};
+    } else if (place.scope == SIM_OF_RUN ||
+               (place.scope == SIM_OF_ZONE && world->wait_zones == 0)) {
+        place = (struct sim_place){SIM_OF_GROUP, wait->group};
+    }
+    return wait->used && wait->clients.scope == place.scope && wait->clients.index == place.index;
 }
 
-void sim_client_service_measure(const struct sim_world *world, uint32_t group, uint32_t zone,
+static uint64_t quantile(const struct sim_histogram *latency, uint32_t ppm)
+{
+    return latency->total > 0 ? sim_histogram_quantile(latency, ppm) : SIM_UNMEASURED;
+}
+
+static uint64_t ratio(uint64_t dividend, uint64_t divisor)
+{
+    return divisor > 0 ? dividend / divisor : SIM_UNMEASURED;
+}
+
+static uint64_t if_used(const struct totals *t, uint64_t value)
+{
+    return t->used ? value : SIM_UNMEASURED;
+}
+
+#define MEASURES_OF(what, t)                                                                       \
+    .what##_outage_max_ns = if_used(t, (t)->longest_ns),                                           \
+    .what##_outage_total_ns = if_used(t, (t)->outage_ns),                                          \
+    .what##_outages = if_used(t, (t)->outages),                                                    \
+    .what##_availability_ppm = if_used(t, SIM_PPM - (t)->outage_ppm),                              \
+    .what##_success_ppm = ratio(SIM_PPM * (t)->answered, (t)->answered + (t)->unanswered),         \
+    .what##_latency_mean_ns = ratio((t)->latency.sum, (t)->latency.total),                         \
+    .what##_latency_p50_ns = quantile(&(t)->latency, 500000),                                      \
+    .what##_latency_p99_ns = quantile(&(t)->latency, 990000)
+
+void sim_client_service_measure(const struct sim_world *world, struct sim_place place,
                                 struct sim_service *service)
 {
-    zone = world->wait_zones > 0 ? zone : SIM_NOBODY; /* All clients are in one zone. */
-    struct totals worst[2] = {{.available_ppm = SIM_PPM}, {.available_ppm = SIM_PPM}};
-    *service = (struct sim_service){.acked = 0};
-    for (uint32_t g = 0; world->waits && g < world->plan->group_count; g++) {
-        for (int reads = 0; reads < 2 && (group == SIM_NOBODY || g == group); reads++) {
-            const struct totals t = totals_of(world, g, zone, reads);
-            add(&worst[reads], &t);
-            service->acked += reads ? 0 : wait_of(world, g, zone, reads)->acked;
+    struct totals writes = {.used = false};
+    struct totals reads = {.used = false};
+    for (size_t i = 0; i < world->wait_count; i++) {
+        const struct sim_wait *wait = &world->waits[i];
+        if (counts_for(world, wait, place)) {
+            add(world, wait->reads ? &reads : &writes, wait);
         }
     }
-    service->write_outage_max_ns = worst[0].longest_ns;
-    service->write_outage_total_ns = worst[0].total_ns;
-    service->write_outages = worst[0].count;
-    service->write_availability_ppm = worst[0].available_ppm;
-    service->read_outage_max_ns = worst[1].longest_ns;
-    service->read_outage_total_ns = worst[1].total_ns;
-    service->read_outages = worst[1].count;
-    service->read_availability_ppm = worst[1].available_ppm;
+    *service = (struct sim_service){MEASURES_OF(write, &writes), MEASURES_OF(read, &reads),
+                                    .acked = writes.acked};
+    struct sim_histogram *both = &writes.latency;
+    sim_histogram_merge(both, &reads.latency);
+    service->latency_p50_ns = quantile(both, 500000);
+    service->latency_p90_ns = quantile(both, 900000);
+    service->latency_p99_ns = quantile(both, 990000);
+    service->latency_p999_ns = quantile(both, 999000);
+    service->latency_max_ns = quantile(both, SIM_PPM);
 }

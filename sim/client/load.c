@@ -1,13 +1,18 @@
 #include "sim/client/load.h"
 #include "sim/client/client_internal.h"
 
+static struct sim_asker asker_of(const struct sim_env *env)
+{
+    return (struct sim_asker){env->id, env->plan->group, false};
+}
+
 void sim_load_begin(struct sim_env *env, uint64_t count)
 {
     assert(env->kind->generates_load);
     if (count > 0) {
         env->open_writes += count;
         env->world->metrics.operations += count;
-        sim_client_service_load_asked(env, count);
+        sim_client_service_asked(env->world, asker_of(env), count);
     }
 }
 
@@ -22,18 +27,16 @@ void sim_load_end(struct sim_env *env, enum sim_load_outcome outcome, uint64_t l
     metrics->operations_ok += ok;
     metrics->operations_failed += outcome == SIM_LOAD_FAILED;
     metrics->operations_info += outcome == SIM_LOAD_IN_DOUBT;
-    if (ok) {
-        sim_histogram_add(&env->world->latency, latency_ns);
-    }
-    sim_client_service_load_ended(env, 1, ok, outcome == SIM_LOAD_ACKED);
+    const enum sim_ending ending = outcome == SIM_LOAD_ACKED ? SIM_ENDED_OK
+                                   : ok                      ? SIM_ENDED_SENT
+                                                             : SIM_ENDED_UNANSWERED;
+    sim_client_service_ended(env->world, asker_of(env), ending, latency_ns);
 }
 
 void sim_load_forget(struct sim_env *env)
 {
-    if (env->open_writes > 0) {
-        env->world->metrics.operations_info += env->open_writes;
-        /* The wait ends here: the time for which a client is down is no outage. */
-        sim_client_service_load_ended(env, env->open_writes, true, false);
-        env->open_writes = 0;
+    for (; env->open_writes > 0; env->open_writes--) {
+        env->world->metrics.operations_info++;
+        sim_client_service_ended(env->world, asker_of(env), SIM_ENDED_FORGOTTEN, 0);
     }
 }

@@ -103,53 +103,59 @@ const struct sim_check_info sim_check_infos[SIM_CHECK_COUNT] = {
 
 /* ---- Bounds on measures ---------------------------------------------------------------------- */
 
-/* The number of a bound encodes a place (the whole run, the check's group, or a zone) and a
- * metric. */
+/* The number of a bound encodes a metric and a page, which stands for the place of the measure. The
+ * group of a measure is that of the check. */
 #define METRICS 256
-enum { OF_RUN, OF_GROUP, OF_ZONE };
+enum { FIGURE_PAGES = 2, ZONE_PAGES = 4, WORKLOAD_PAGES = ZONE_PAGES + SIM_ZONES_MAX };
 
 uint32_t sim_check_of_measure(const struct sim_measure *measure, uint32_t *group)
 {
-    const uint32_t place = measure->group != SIM_NOBODY  ? OF_GROUP
-                           : measure->zone != SIM_NOBODY ? OF_ZONE + measure->zone
-                                                         : OF_RUN;
+    const struct sim_place place = measure->place;
+    const uint32_t page = place.scope == SIM_OF_WORKLOAD ? WORKLOAD_PAGES + place.index
+                          : place.scope == SIM_OF_ZONE
+                              ? ZONE_PAGES + place.index
+                              : (measure->figure ? FIGURE_PAGES : 0) + place.scope;
     assert(measure->metric < METRICS);
-    *group = measure->group != SIM_NOBODY ? measure->group : 0;
-    return SIM_CHECKS_OF_MEASURES + place * METRICS + measure->metric;
+    *group = page < ZONE_PAGES ? place.index : 0;
+    return SIM_CHECKS_OF_MEASURES + page * METRICS + measure->metric;
 }
 
 struct sim_measure sim_check_measure(uint32_t group, uint32_t check)
 {
-    const uint32_t place = (check - SIM_CHECKS_OF_MEASURES) / METRICS;
-    return (struct sim_measure){.metric = (check - SIM_CHECKS_OF_MEASURES) % METRICS,
-                                .group = place == OF_GROUP ? group : SIM_NOBODY,
-                                .zone = place >= OF_ZONE ? place - OF_ZONE : SIM_NOBODY};
+    const uint32_t page = (check - SIM_CHECKS_OF_MEASURES) / METRICS;
+    const uint32_t metric = (check - SIM_CHECKS_OF_MEASURES) % METRICS;
+    if (page >= WORKLOAD_PAGES) {
+        return (struct sim_measure){metric, {SIM_OF_WORKLOAD, page - WORKLOAD_PAGES}};
+    }
+    if (page >= ZONE_PAGES) {
+        return (struct sim_measure){metric, {SIM_OF_ZONE, page - ZONE_PAGES}};
+    }
+    return (struct sim_measure){metric, {page % FIGURE_PAGES, group}, page >= FIGURE_PAGES};
 }
 
-bool sim_relation_holds(uint32_t relation, uint64_t value, uint64_t bound)
+bool sim_bound_holds(const struct sim_bound *bound, uint64_t value)
 {
-    switch ((enum sim_relation)relation) {
+    switch ((enum sim_relation)bound->relation) {
     case SIM_AT_MOST:
-        return value <= bound;
+        return value <= bound->value;
     case SIM_LESS:
-        return value < bound;
+        return value < bound->value;
     case SIM_AT_LEAST:
-        return value >= bound;
+        return value >= bound->value;
     case SIM_MORE:
-        return value > bound;
+        return value > bound->value;
+    case SIM_BETWEEN:
+        return value >= bound->value && value <= bound->high;
     default:
-        return value == bound;
+        return value == bound->value;
     }
 }
 
 static struct sim_check_info bound_info(const struct sim_plan *plan, uint32_t group, uint32_t check)
 {
     const struct sim_measure m = sim_check_measure(group, check);
-    const bool exists =
-        m.metric < sim_metric_count && (m.zone == SIM_NOBODY || m.zone < plan->zone_count);
-    return exists ? (struct sim_check_info){sim_metric_infos[m.metric].name,
-                                            sim_metric_infos[m.metric].summary}
-                  : (struct sim_check_info){NULL, NULL};
+    const struct sim_metric_info info = sim_measure_info(plan, &m);
+    return (struct sim_check_info){info.name, info.summary};
 }
 
 /* ---- Those of a group ------------------------------------------------------------------------ */

@@ -72,7 +72,7 @@ static inline bool sim_check_is_own(uint32_t check)
 uint32_t sim_check_of_measure(const struct sim_measure *measure, uint32_t *group);
 struct sim_measure sim_check_measure(uint32_t group, uint32_t check);
 /* Is the value at most, less than, ... the bound? */
-bool sim_relation_holds(uint32_t relation, uint64_t value, uint64_t bound);
+bool sim_bound_holds(const struct sim_bound *bound, uint64_t value);
 
 struct sim_check_info {
     const char *name;    /* "election_safety" */

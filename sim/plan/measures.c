@@ -1,5 +1,6 @@
 #include "sim/plan/measures.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 /* The place of a member in struct sim_service, from 1. */
@@ -8,8 +9,6 @@ enum {
 #define MEASURE(...)
 #define SERVICE(member, ...) SERVICE_##member,
 #include "sim/world/measures.def"
-    SERVICE_END,
-    SERVICE_COUNT = SERVICE_END - 1
 };
 
 /* The names of enum sim_drop as the names of measures have them. */
@@ -24,181 +23,352 @@ enum {
     DROP_reset = SIM_DROP_RESET,
 };
 
-#define ROW(member, unit, summary, service, of_answers)                                            \
-    {#member, summary, unit, service, of_answers, offsetof(struct sim_metrics, member)},
+#define ROW(member, unit, summary, service)                                                        \
+    {#member, summary, unit, service, offsetof(struct sim_metrics, member)},
 
 const struct sim_metric_info sim_metric_infos[] = {
-#define MEASURE(member, unit, summary) ROW(member, unit, summary, NOT_OF_SERVICE, false)
-#define ANSWERS(member, unit, summary) ROW(member, unit, summary, NOT_OF_SERVICE, true)
-#define SERVICE(member, unit, summary) ROW(member, unit, summary, SERVICE_##member, false)
+#define MEASURE(member, unit, summary) ROW(member, unit, summary, NOT_OF_SERVICE)
+#define SERVICE(member, unit, summary) ROW(member, unit, summary, SERVICE_##member)
 #define DROPPED(reason, summary)                                                                   \
-    {"messages_dropped_" #reason,                                                                  \
-     summary,                                                                                      \
-     SIM_UNIT_COUNT,                                                                               \
-     NOT_OF_SERVICE,                                                                               \
-     false,                                                                                        \
+    {"messages_dropped_" #reason, summary, SIM_UNIT_COUNT, NOT_OF_SERVICE,                         \
      offsetof(struct sim_metrics, messages_dropped) + sizeof(uint64_t) * (size_t)DROP_##reason},
 #include "sim/world/measures.def"
 };
 const size_t sim_metric_count = sizeof sim_metric_infos / sizeof *sim_metric_infos;
 
-/* ---- Where they are taken -------------------------------------------------------------------- */
+/* ---- Places ---------------------------------------------------------------------------------- */
 
-#define WORDS (SIM_NODES_MAX / 64)
-
-/* Bit sets of the groups that clients use, and of the clients' zones. A single group or zone has no
- * measures of its own, because they would equal those of the run. */
-struct places {
-    uint64_t groups[WORDS];
-    uint64_t zones;
-    size_t group_count;
-    size_t zone_count;
-};
-
-static struct places places_of(const struct sim_plan *plan)
+const char *sim_place_name(const struct sim_plan *plan, struct sim_place place)
 {
-    struct places p = {.zones = 0};
-    for (uint32_t w = 0; w < plan->workload_count; w++) {
-        const uint32_t group = plan->workloads[w].target_group;
-        p.groups[group / 64] |= UINT64_C(1) << group % 64;
+    const uint32_t i = place.index;
+    switch (place.scope) {
+    case SIM_OF_GROUP:
+        return i < plan->group_count ? plan->groups[i].name : NULL;
+    case SIM_OF_ZONE:
+        return i < plan->zone_count ? plan->zones[i].name : NULL;
+    case SIM_OF_WORKLOAD:
+        return i < plan->workload_count && i < SIM_MEASURED_WORKLOADS_MAX ? plan->workloads[i].name
+                                                                          : NULL;
+    default:
+        return "";
     }
-    for (uint32_t n = plan->node_count; n > 0 && !plan->nodes[n - 1].kind; n--) {
-        p.zones |= UINT64_C(1) << plan->nodes[n - 1].zone;
+}
+
+static bool has_clients(const struct sim_plan *plan, struct sim_place place)
+{
+    bool has = place.scope == SIM_OF_WORKLOAD;
+    for (uint32_t w = 0; place.scope == SIM_OF_GROUP && !has && w < plan->workload_count; w++) {
+        has = plan->workloads[w].target_group == place.index;
     }
-    for (uint32_t n = 0; n < plan->node_count && plan->nodes[n].kind; n++) {
+    for (uint32_t n = 0; !has && n < plan->node_count; n++) {
         const struct sim_plan_node *node = &plan->nodes[n];
-        if (node->kind->generates_load) {
-            p.groups[node->group / 64] |= UINT64_C(1) << node->group % 64;
-            p.zones |= UINT64_C(1) << node->zone;
+        const bool loads = node->kind && node->kind->generates_load;
+        has = place.scope == SIM_OF_ZONE ? (loads || !node->kind) && node->zone == place.index
+                                         : loads && node->group == place.index;
+    }
+    return has;
+}
+
+static uint32_t places_with_clients(const struct sim_plan *plan, uint32_t scope)
+{
+    uint32_t count = 0;
+    for (struct sim_place place = {scope, 0}; sim_place_name(plan, place); place.index++) {
+        count += has_clients(plan, place);
+    }
+    return count;
+}
+
+bool sim_measures_scope(const struct sim_plan *plan, uint32_t scope)
+{
+    if (scope != SIM_OF_WORKLOAD) {
+        return scope == SIM_OF_RUN || places_with_clients(plan, scope) > 1;
+    }
+    for (uint32_t w = 0; w < plan->workload_count; w++) {
+        for (uint32_t other = 0; other < w; other++) {
+            if (plan->workloads[other].target_group == plan->workloads[w].target_group) {
+                return true;
+            }
         }
     }
-    for (size_t i = 0; i < WORDS; i++) {
-        p.group_count += (size_t)__builtin_popcountll(p.groups[i]);
-    }
-    p.zone_count = (size_t)__builtin_popcountll(p.zones);
-    p.group_count = p.group_count > 1 ? p.group_count : 0;
-    p.zone_count = p.zone_count > 1 ? p.zone_count : 0;
-    return p;
+    return false;
 }
 
-/* The number of the set's bit `i`, counting only bits that are set. */
-static uint32_t bit_at(const uint64_t *set, size_t i)
+/* ---- Figures --------------------------------------------------------------------------------- */
+
+const struct sim_figure *sim_kind_figure(const struct sim_node_kind *kind, uint32_t number)
 {
-    for (uint32_t bit = 0;; bit++) {
-        if ((set[bit / 64] >> bit % 64 & 1) && i-- == 0) {
-            return bit;
+    for (uint32_t c = 0; kind && c < kind->check_count; c++) {
+        if (number < kind->checks[c].figure_count) {
+            return &kind->checks[c].figures[number];
         }
+        number -= kind->checks[c].figure_count;
     }
+    return NULL;
 }
 
-/* The metric at a place of struct sim_service, from 0. */
-static uint32_t service_metric(size_t place)
+/* A plan that is being loaded may have a group without nodes. */
+static const struct sim_figure *figure_of(const struct sim_plan *plan, uint32_t group,
+                                          uint32_t number)
 {
-    uint32_t metric = 0;
-    while (sim_metric_infos[metric].service != place + 1) {
-        metric++;
-    }
-    return metric;
+    const bool exists =
+        group < plan->group_count && plan->groups[group].first_node < plan->node_count;
+    return exists ? sim_kind_figure(sim_plan_group_kind(plan, group), number) : NULL;
 }
 
-bool sim_measures_zones(const struct sim_plan *plan)
+uint32_t sim_figure_find(const struct sim_plan *plan, uint32_t group, const char *name)
 {
-    return places_of(plan).zone_count > 0;
-}
-
-size_t sim_measure_count(const struct sim_plan *plan)
-{
-    const struct places p = places_of(plan);
-    return sim_metric_count + (p.group_count + p.zone_count) * SERVICE_COUNT;
-}
-
-struct sim_measure sim_measure_at(const struct sim_plan *plan, size_t i)
-{
-    if (i < sim_metric_count) {
-        return (struct sim_measure){(uint32_t)i, SIM_NOBODY, SIM_NOBODY};
-    }
-    const struct places p = places_of(plan);
-    const size_t place = (i - sim_metric_count) / SERVICE_COUNT;
-    const uint32_t metric = service_metric((i - sim_metric_count) % SERVICE_COUNT);
-    if (place < p.group_count) {
-        return (struct sim_measure){metric, bit_at(p.groups, place), SIM_NOBODY};
-    }
-    return (struct sim_measure){metric, SIM_NOBODY, bit_at(&p.zones, place - p.group_count)};
-}
-
-size_t sim_measure_number(const struct sim_plan *plan, const struct sim_measure *measure)
-{
-    const size_t count = sim_measure_count(plan);
-    for (size_t i = sim_metric_count; i < count; i++) {
-        const struct sim_measure m = sim_measure_at(plan, i);
-        if (m.metric == measure->metric && m.group == measure->group && m.zone == measure->zone) {
-            return i;
-        }
-    }
-    return measure->metric;
-}
-
-/* ---- Names ----------------------------------------------------------------------------------- */
-
-static size_t length_without_unit(const struct sim_metric_info *info)
-{
-    static const char *const endings[] = {[SIM_UNIT_COUNT] = "",
-                                          [SIM_UNIT_NS] = "_ns",
-                                          [SIM_UNIT_BYTES] = "_bytes",
-                                          [SIM_UNIT_NANO_DOLLARS] = "_nano_dollars",
-                                          [SIM_UNIT_PPM] = "_ppm"};
-    return strlen(info->name) - strlen(endings[info->unit]);
-}
-
-struct sim_measure_name sim_measure_name(const struct sim_plan *plan,
-                                         const struct sim_measure *measure, bool unit)
-{
-    struct sim_measure_name name;
-    const struct sim_metric_info *info = &sim_metric_infos[measure->metric];
-    const bool whole = measure->group == SIM_NOBODY && measure->zone == SIM_NOBODY;
-    (void)snprintf(name.text, sizeof name.text, "%s%s%s%.*s",
-                   measure->zone != SIM_NOBODY ? "zone:" : "",
-                   measure->group != SIM_NOBODY  ? plan->groups[measure->group].name
-                   : measure->zone != SIM_NOBODY ? plan->zones[measure->zone].name
-                                                 : "",
-                   whole ? "" : ".",
-                   unit ? (int)strlen(info->name) : (int)length_without_unit(info), info->name);
-    return name;
-}
-
-static uint32_t find_metric(const char *name)
-{
-    for (uint32_t i = 0; i < sim_metric_count; i++) {
-        const size_t length = length_without_unit(&sim_metric_infos[i]);
-        if (strncmp(sim_metric_infos[i].name, name, length) == 0 && !name[length]) {
+    const struct sim_figure *figure;
+    for (uint32_t i = 0; (figure = figure_of(plan, group, i)); i++) {
+        if (strcmp(figure->name, name) == 0) {
             return i;
         }
     }
     return SIM_NOBODY;
 }
 
-static bool is_called(const char *name, const char *text, size_t length)
+/* The first group from `group` on that has a figure of this name; else the number of groups. */
+static uint32_t next_with_figure(const struct sim_plan *plan, uint32_t group, const char *name)
 {
-    return strlen(name) == length && memcmp(name, text, length) == 0;
+    while (group < plan->group_count && sim_figure_find(plan, group, name) == SIM_NOBODY) {
+        group++;
+    }
+    return group;
+}
+
+/* ---- Numbers --------------------------------------------------------------------------------- */
+
+struct walk {
+    sim_measure_fn visit;
+    void *context;
+    size_t count;
+};
+
+static void walk_to(struct walk *walk, struct sim_measure measure)
+{
+    if (walk->visit) {
+        walk->visit(walk->context, walk->count, &measure);
+    }
+    walk->count++;
+}
+
+static void walk_scope(const struct sim_plan *plan, uint32_t scope, struct walk *walk)
+{
+    for (struct sim_place place = {scope, 0}; sim_place_name(plan, place); place.index++) {
+        const bool measured = has_clients(plan, place);
+        for (uint32_t m = 0; measured && m < sim_metric_count; m++) {
+            if (sim_metric_infos[m].service) {
+                walk_to(walk, (struct sim_measure){m, place});
+            }
+        }
+    }
+}
+
+/* A figure has a measure for its group only if something else contributes to that of the run. */
+static void walk_figures(const struct sim_plan *plan, uint32_t group, struct walk *walk)
+{
+    const struct sim_figure *figure;
+    for (uint32_t i = 0; (figure = figure_of(plan, group, i)); i++) {
+        const bool first = next_with_figure(plan, 0, figure->name) == group &&
+                           sim_metric_find(figure->name) == SIM_NOBODY;
+        if (first) {
+            walk_to(walk, (struct sim_measure){i, {SIM_OF_RUN, group}, true});
+        }
+        if (!first || next_with_figure(plan, group + 1, figure->name) < plan->group_count) {
+            walk_to(walk, (struct sim_measure){i, {SIM_OF_GROUP, group}, true});
+        }
+    }
+}
+
+size_t sim_measures_visit(const struct sim_plan *plan, sim_measure_fn visit, void *context)
+{
+    struct walk walk = {visit, context, 0};
+    for (uint32_t m = 0; m < sim_metric_count; m++) {
+        walk_to(&walk, (struct sim_measure){m});
+    }
+    for (uint32_t scope = SIM_OF_GROUP; scope < SIM_SCOPE_COUNT; scope++) {
+        if (sim_measures_scope(plan, scope)) {
+            walk_scope(plan, scope, &walk);
+        }
+    }
+    for (uint32_t group = 0; group < plan->group_count; group++) {
+        walk_figures(plan, group, &walk);
+    }
+    return walk.count;
+}
+
+size_t sim_measure_count(const struct sim_plan *plan)
+{
+    return sim_measures_visit(plan, NULL, NULL);
+}
+
+struct numbered {
+    size_t number;
+    struct sim_measure measure;
+};
+
+static void match_number(void *context, size_t number, const struct sim_measure *measure)
+{
+    struct numbered *wanted = context;
+    if (number == wanted->number) {
+        wanted->measure = *measure;
+    }
+}
+
+struct sim_measure sim_measure_at(const struct sim_plan *plan, size_t number)
+{
+    struct numbered wanted = {number, {(uint32_t)number}};
+    if (number >= sim_metric_count) {
+        sim_measures_visit(plan, match_number, &wanted);
+    }
+    return wanted.measure;
+}
+
+static void match_measure(void *context, size_t number, const struct sim_measure *m)
+{
+    struct numbered *wanted = context;
+    const struct sim_measure *w = &wanted->measure;
+    if (m->metric == w->metric && m->figure == w->figure && m->place.scope == w->place.scope &&
+        m->place.index == w->place.index) {
+        wanted->number = number;
+    }
+}
+
+size_t sim_measure_number(const struct sim_plan *plan, const struct sim_measure *measure)
+{
+    struct numbered wanted = {SIZE_MAX, *measure};
+    struct sim_place *place = &wanted.measure.place;
+    sim_measures_visit(plan, match_measure, &wanted);
+    if (wanted.number != SIZE_MAX) {
+        return wanted.number;
+    }
+    assert(place->scope != SIM_OF_RUN);
+    *place = place->scope == SIM_OF_WORKLOAD
+                 ? (struct sim_place){SIM_OF_GROUP, plan->workloads[place->index].target_group}
+                 : (struct sim_place){SIM_OF_RUN, measure->figure ? place->index : 0};
+    return sim_measure_number(plan, &wanted.measure);
+}
+
+/* ---- Names ----------------------------------------------------------------------------------- */
+
+static const char *const endings[] = {
+    [SIM_UNIT_COUNT] = "",       [SIM_UNIT_NS] = "_ns",
+    [SIM_UNIT_BYTES] = "_bytes", [SIM_UNIT_NANO_DOLLARS] = "_nano_dollars",
+    [SIM_UNIT_PPM] = "_ppm",     [SIM_UNIT_MILLI] = "_milli"};
+static const char *const prefixes[SIM_SCOPE_COUNT] = {"", "", "zone:", "workload:"};
+
+struct sim_metric_info sim_measure_info(const struct sim_plan *plan, const struct sim_measure *m)
+{
+    static const struct sim_metric_info none;
+    if (m->figure) {
+        const struct sim_figure *f = figure_of(plan, m->place.index, m->metric);
+        return f ? (struct sim_metric_info){f->name, f->summary,
+                                            f->is_time ? SIM_UNIT_NS : SIM_UNIT_COUNT}
+                 : none;
+    }
+    const bool exists = m->metric < sim_metric_count && sim_place_name(plan, m->place) &&
+                        (m->place.scope == SIM_OF_RUN || sim_metric_infos[m->metric].service);
+    return exists ? sim_metric_infos[m->metric] : none;
+}
+
+static size_t length_without_unit(const struct sim_metric_info *info)
+{
+    return strlen(info->name) - strlen(endings[info->unit]);
+}
+
+struct sim_measure_name sim_measure_name(const struct sim_plan *plan,
+                                         const struct sim_measure *measure, bool unit)
+{
+    struct sim_measure_name name = {""};
+    const struct sim_metric_info info = sim_measure_info(plan, measure);
+    if (info.name) {
+        const size_t length = measure->figure ? strlen(info.name) : length_without_unit(&info);
+        (void)snprintf(name.text, sizeof name.text, "%s%s%s%.*s%s", prefixes[measure->place.scope],
+                       sim_place_name(plan, measure->place),
+                       measure->place.scope == SIM_OF_RUN ? "" : ".", (int)length, info.name,
+                       unit ? endings[info.unit] : "");
+    }
+    return name;
+}
+
+uint32_t sim_metric_find(const char *name)
+{
+    for (uint32_t i = 0; i < sim_metric_count; i++) {
+        const struct sim_metric_info *info = &sim_metric_infos[i];
+        if (*info->name == *name && strlen(name) == length_without_unit(info) &&
+            strncmp(info->name, name, strlen(name)) == 0) {
+            return i;
+        }
+    }
+    return SIM_NOBODY;
+}
+
+/* The place that the first `length` characters of `text` name. */
+static bool find_place(const struct sim_plan *plan, const char *text, size_t length,
+                       struct sim_place *place)
+{
+    for (uint32_t scope = SIM_OF_GROUP; scope < SIM_SCOPE_COUNT; scope++) {
+        const size_t skip = strlen(prefixes[scope]);
+        const char *name;
+        for (*place = (struct sim_place){scope, 0}; (name = sim_place_name(plan, *place));
+             place->index++) {
+            if (skip + strlen(name) == length && memcmp(text, prefixes[scope], skip) == 0 &&
+                memcmp(text + skip, name, length - skip) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 bool sim_measure_find(const struct sim_plan *plan, const char *name, struct sim_measure *measure)
 {
-    static const char of_zone[] = "zone:";
     const char *dot = strrchr(name, '.');
-    *measure = (struct sim_measure){find_metric(dot ? dot + 1 : name), SIM_NOBODY, SIM_NOBODY};
-    if (measure->metric == SIM_NOBODY || !dot) {
-        return measure->metric != SIM_NOBODY;
+    const char *plain = dot ? dot + 1 : name;
+    struct sim_place place = {SIM_OF_RUN, 0};
+    if (dot && !find_place(plan, name, (size_t)(dot - name), &place)) {
+        return false;
     }
-    const bool zone = strncmp(name, of_zone, strlen(of_zone)) == 0;
-    name += zone ? strlen(of_zone) : 0;
-    const size_t length = (size_t)(dot - name);
-    for (uint32_t z = 0; zone && z < plan->zone_count; z++) {
-        measure->zone = is_called(plan->zones[z].name, name, length) ? z : measure->zone;
+    *measure = (struct sim_measure){sim_metric_find(plain), place};
+    if (sim_measure_info(plan, measure).name && (!dot || has_clients(plan, place))) {
+        return true;
     }
-    for (uint32_t g = 0; !zone && g < plan->group_count; g++) {
-        measure->group = is_called(plan->groups[g].name, name, length) ? g : measure->group;
+    place.index = dot ? place.index : next_with_figure(plan, 0, plain);
+    *measure = (struct sim_measure){sim_figure_find(plan, place.index, plain), place, true};
+    return place.scope <= SIM_OF_GROUP && measure->metric != SIM_NOBODY;
+}
+
+/* ---- Values ---------------------------------------------------------------------------------- */
+
+const char *sim_measure_text(uint64_t value, uint32_t unit, char text[32])
+{
+    static const struct form {
+        uint32_t unit;
+        uint64_t from; /* The smallest value with this form. */
+        uint64_t one;
+        uint64_t last_digit;
+        int decimals;
+        const char *name;
+    } forms[] = {
+        {SIM_UNIT_NS, SIM_S, SIM_S, SIM_MS, 3, " s"},
+        {SIM_UNIT_NS, SIM_MS, SIM_MS, 10 * SIM_US, 2, " ms"},
+        {SIM_UNIT_NS, 0, SIM_US, 10, 2, " us"},
+        {SIM_UNIT_BYTES, 1000000, 1000000, 10000, 2, " MB"},
+        {SIM_UNIT_BYTES, 0, 1000, 10, 2, " kB"},
+        {SIM_UNIT_NANO_DOLLARS, 100000000, 1000000000, 10000000, 2, " dollars"},
+        {SIM_UNIT_NANO_DOLLARS, 0, 1000000000, 1, 9, " dollars"},
+        {SIM_UNIT_PPM, 0, 10000, 100, 2, " %"},
+        {SIM_UNIT_MILLI, 0, 1000, 10, 2, ""},
+    };
+    if (value == SIM_UNMEASURED) {
+        return strcpy(text, "unmeasured");
     }
-    return sim_metric_infos[measure->metric].service > 0 &&
-           (measure->zone != SIM_NOBODY || measure->group != SIM_NOBODY);
+    for (const struct form *f = forms; f < forms + sizeof forms / sizeof *forms; f++) {
+        if (f->unit == unit && value >= f->from) {
+            (void)snprintf(text, 32, "%" PRIu64 ".%0*" PRIu64 "%s", value / f->one, f->decimals,
+                           value % f->one / f->last_digit, f->name);
+            return text;
+        }
+    }
+    (void)snprintf(text, 32, "%" PRIu64, value);
+    return text;
 }

@@ -308,15 +308,28 @@ struct sim_fate_override {
 #define SIM_EXPECT_SOMETIMES (UINT32_MAX - 1) /* Of a sweep: some seed violates it. */
 
 /* How a measure compares with its bound. */
-enum sim_relation { SIM_AT_MOST, SIM_LESS, SIM_AT_LEAST, SIM_MORE, SIM_EQUAL, SIM_RELATION_COUNT };
+enum sim_relation {
+    SIM_AT_MOST,
+    SIM_LESS,
+    SIM_AT_LEAST,
+    SIM_MORE,
+    SIM_EQUAL,
+    SIM_BETWEEN,
+    SIM_RELATION_COUNT
+};
+
+struct sim_bound {
+    uint32_t relation; /* enum sim_relation */
+    uint64_t value;    /* In the unit of the measure. */
+    uint64_t high;     /* SIM_BETWEEN: from `value` to `high`, both included. */
+};
 
 /* A check of a group that has a verdict at the end of the run. */
 struct sim_plan_check {
     uint32_t group;
-    uint32_t check;    /* Its number: sim/plan/checks.h. */
-    uint32_t expected; /* enum sim_verdict, or one of the two above. */
-    uint32_t relation; /* Of a bound: enum sim_relation, */
-    uint64_t bound;    /* in the unit of the measure. */
+    uint32_t check;         /* Its number: sim/plan/checks.h. */
+    uint32_t expected;      /* enum sim_verdict, or one of the two above. */
+    struct sim_bound bound; /* If the check bounds a measure. */
 };
 
 /* ---- The whole ------------------------------------------------------------------------- */

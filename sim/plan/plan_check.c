@@ -406,7 +406,7 @@ static const char *checks_problem(const struct sim_plan *plan)
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         if (c->group >= plan->group_count || !sim_check_info(plan, c->group, c->check).name ||
-            c->relation >= SIM_RELATION_COUNT ||
+            c->bound.relation >= SIM_RELATION_COUNT ||
             (c->expected >= SIM_VERDICT_COUNT && c->expected < SIM_EXPECT_SOMETIMES)) {
             return "a check or what is expected of it does not exist";
         }

@@ -311,8 +311,9 @@ static void io_rules(struct sim_codec *c, struct sim_plan *plan)
         sim_codec_u32(c, &plan->checks[i].group);
         sim_codec_u32(c, &plan->checks[i].check);
         sim_codec_u32(c, &plan->checks[i].expected);
-        sim_codec_u32(c, &plan->checks[i].relation);
-        sim_codec_u64(c, &plan->checks[i].bound);
+        sim_codec_u32(c, &plan->checks[i].bound.relation);
+        sim_codec_u64(c, &plan->checks[i].bound.value);
+        sim_codec_u64(c, &plan->checks[i].bound.high);
     }
 }
 

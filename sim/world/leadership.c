@@ -36,7 +36,10 @@ void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
     } else {
         l->begun = true;
         l->first_ns = world->now_ns;
-        sim_client_service_begins(world, env->plan->group);
+        note_gap(l, world->phase > 0 ? world->now_ns : 0);
+        if (sim_leadership_begin_ns(world, env->plan->group) > 0) {
+            sim_client_service_begins(world, env->plan->group);
+        }
     }
 }
 
@@ -49,7 +52,8 @@ void sim_leadership_lost(struct sim_world *world, const struct sim_env *env)
 
 uint64_t sim_leadership_begin_ns(const struct sim_world *world, uint32_t group)
 {
-    return world->leadership[group].first_ns;
+    const uint64_t first_ns = world->leadership[group].first_ns;
+    return first_ns < world->plan->duration_ns ? first_ns : 0;
 }
 
 void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *metrics)
@@ -59,7 +63,7 @@ void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *m
         if (world->nodes[world->plan->groups[group].first_node].leader_value < 0) {
             continue;
         }
-        if (l.begun && l.leaders == 0) {
+        if (l.leaders == 0) { /* A group that never had a leader was without one all the time. */
             note_gap(&l, world->now_ns - l.since_ns);
         }
         const uint64_t first_ns = l.begun ? l.first_ns : world->now_ns;

@@ -1,56 +1,6 @@
-/* Metrics of a run: counters kept by the parts of the world, and latencies in a histogram whose
- * buckets grow with the value, so that the error of a quantile is at most 1.6 %. */
+/* The values of measures: counters kept by the parts of the world, and figures of checks. */
 #include "sim/client/client_internal.h"
 #include "sim/world/world_internal.h"
-
-#define SUB_BITS 6 /* 64 buckets a doubling. */
-#define SUB_COUNT (1u << SUB_BITS)
-
-/* Values below 128 have a bucket each; above, the top seven bits choose it. */
-static size_t bucket_of(uint64_t value)
-{
-    if (value < 2 * SUB_COUNT) {
-        return (size_t)value;
-    }
-    const unsigned shift = 63u - (unsigned)__builtin_clzll(value) - SUB_BITS;
-    return (size_t)shift * SUB_COUNT + (size_t)(value >> shift);
-}
-
-/* The largest value of a bucket. */
-static uint64_t bucket_top(size_t bucket)
-{
-    if (bucket < 2 * SUB_COUNT) {
-        return bucket;
-    }
-    const unsigned shift = (unsigned)(bucket / SUB_COUNT) - 1;
-    const uint64_t top_bits = bucket % SUB_COUNT + SUB_COUNT;
-    return ((top_bits + 1) << shift) - 1;
-}
-
-void sim_histogram_add(struct sim_histogram *histogram, uint64_t value)
-{
-    histogram->counts[bucket_of(value)]++;
-    histogram->total++;
-    if (value > histogram->max) {
-        histogram->max = value;
-    }
-}
-
-uint64_t sim_histogram_quantile(const struct sim_histogram *histogram, uint32_t ppm)
-{
-    /* The smallest value such that at least this share is not above it: rounded up. */
-    const uint64_t wanted =
-        histogram->total - sim_muldiv64(histogram->total, SIM_PPM - ppm, SIM_PPM);
-    uint64_t seen = 0;
-    for (size_t i = 0; i < sizeof histogram->counts / sizeof *histogram->counts; i++) {
-        seen += histogram->counts[i];
-        if (seen > 0 && seen >= wanted) {
-            const uint64_t top = bucket_top(i);
-            return top < histogram->max ? top : histogram->max;
-        }
-    }
-    return histogram->max;
-}
 
 /* The facts "term" and "commit", found by name at any place in the kind's table. */
 void sim_metrics_look(struct sim_metrics *metrics, const struct sim_env *env)
@@ -81,13 +31,32 @@ static void look_at_disk(struct sim_metrics *metrics, const struct sim_env *env)
         entries > metrics->log_entries_max ? entries : metrics->log_entries_max;
 }
 
-static void per_operation(struct sim_metrics *m)
+static uint64_t per_operation(const struct sim_metrics *metrics, uint64_t total)
 {
-    if (m->operations_ok > 0) {
-        m->messages_per_operation = m->messages_sent / m->operations_ok;
-        m->bytes_per_operation = m->bytes_sent / m->operations_ok;
-        m->cost_per_operation_nano_dollars = m->cost_nano_dollars / m->operations_ok;
-        m->cpu_per_operation_ns = m->cpu_busy_ns / m->operations_ok;
+    return metrics->operations_ok > 0
+               ? (total + metrics->operations_ok / 2) / metrics->operations_ok
+               : SIM_UNMEASURED;
+}
+
+static uint64_t combine(const struct sim_figure *figure, uint64_t a, uint64_t b)
+{
+    if (a == SIM_UNMEASURED || b == SIM_UNMEASURED) {
+        return a < b ? a : b;
+    }
+    return !figure->is_time ? a + b : a > b ? a : b;
+}
+
+/* Add the figures that have the name of a metric. */
+static void add_figures(const struct sim_world *world, uint32_t group, struct sim_metrics *metrics)
+{
+    const struct sim_figure *figure;
+    for (uint32_t i = 0; (figure = sim_kind_figure(sim_plan_group_kind(world->plan, group), i));
+         i++) {
+        const uint32_t metric = sim_metric_find(figure->name);
+        if (metric != SIM_NOBODY) {
+            uint64_t *value = (void *)((char *)metrics + sim_metric_infos[metric].offset);
+            *value = combine(figure, *value, sim_checkers_figure(world, group, i));
+        }
     }
 }
 
@@ -95,7 +64,7 @@ static void per_operation(struct sim_metrics *m)
 static void add_service(const struct sim_world *world, struct sim_metrics *metrics)
 {
     struct sim_service service;
-    sim_client_service_measure(world, SIM_NOBODY, SIM_NOBODY, &service);
+    sim_client_service_measure(world, (struct sim_place){SIM_OF_RUN}, &service);
 #define MEASURE(...)
 #define SERVICE(member, ...) metrics->member = service.member;
 #include "sim/world/measures.def"
@@ -117,44 +86,76 @@ void sim_world_metrics(const struct sim_world *world, struct sim_metrics *metric
     for (uint32_t i = 0; i < world->plan->workload_count; i++) {
         metrics->operations_waiting += world->workloads[i].due_count;
     }
-    per_operation(metrics);
+    metrics->messages_per_operation_milli = per_operation(metrics, 1000 * metrics->messages_sent);
+    metrics->bytes_per_operation = per_operation(metrics, metrics->bytes_sent);
+    metrics->cost_per_operation_nano_dollars = per_operation(metrics, metrics->cost_nano_dollars);
+    metrics->cpu_per_operation_ns = per_operation(metrics, metrics->cpu_busy_ns);
     sim_leadership_metrics(world, metrics);
     add_service(world, metrics);
-    metrics->latency_p50_ns = sim_histogram_quantile(&world->latency, 500000);
-    metrics->latency_p90_ns = sim_histogram_quantile(&world->latency, 900000);
-    metrics->latency_p99_ns = sim_histogram_quantile(&world->latency, 990000);
-    metrics->latency_p999_ns = sim_histogram_quantile(&world->latency, 999000);
-    metrics->latency_max_ns = world->latency.max;
+    for (uint32_t group = 0; group < world->plan->group_count; group++) {
+        add_figures(world, group, metrics);
+    }
     metrics->first_fault_ns = metrics->faults ? metrics->first_fault_ns : world->now_ns;
     metrics->memory_bytes = sim_arena_used_bytes(world->arena);
+}
+
+static uint64_t figure_value(const struct sim_world *world, const struct sim_measure *measure)
+{
+    const struct sim_plan *plan = world->plan;
+    const uint32_t first = measure->place.index;
+    const struct sim_figure *figure =
+        sim_kind_figure(sim_plan_group_kind(plan, first), measure->metric);
+    uint64_t value = sim_checkers_figure(world, first, measure->metric);
+    for (uint32_t g = first + 1; measure->place.scope == SIM_OF_RUN && g < plan->group_count; g++) {
+        const uint32_t number = sim_figure_find(plan, g, figure->name);
+        if (number != SIM_NOBODY) {
+            value = combine(figure, value, sim_checkers_figure(world, g, number));
+        }
+    }
+    return value;
 }
 
 uint64_t sim_world_measure(const struct sim_world *world, const struct sim_metrics *metrics,
                            const struct sim_measure *measure)
 {
+    if (measure->figure) {
+        return figure_value(world, measure);
+    }
     const struct sim_metric_info *info = &sim_metric_infos[measure->metric];
     struct sim_service service;
     uint64_t value;
-    if (measure->group == SIM_NOBODY && measure->zone == SIM_NOBODY) {
+    if (measure->place.scope == SIM_OF_RUN) {
         memcpy(&value, (const uint8_t *)metrics + info->offset, sizeof value);
     } else {
-        sim_client_service_measure(world, measure->group, measure->zone, &service);
+        sim_client_service_measure(world, measure->place, &service);
         memcpy(&value, (const uint8_t *)&service + (info->service - 1) * sizeof value,
                sizeof value);
     }
     return value;
 }
 
+struct reading {
+    const struct sim_world *world;
+    struct sim_metrics metrics;
+    uint64_t *values;
+};
+
+/* The measures of a place are consecutive, so the first one reads them all. */
+static void read_measure(void *context, size_t number, const struct sim_measure *measure)
+{
+    const struct reading *r = context;
+    if (measure->figure || measure->place.scope == SIM_OF_RUN) {
+        r->values[number] = sim_world_measure(r->world, &r->metrics, measure);
+    } else if (sim_metric_infos[measure->metric].service == 1) {
+        struct sim_service service;
+        sim_client_service_measure(r->world, measure->place, &service);
+        memcpy(r->values + number, &service, sizeof service);
+    }
+}
+
 void sim_world_measures(const struct sim_world *world, uint64_t *values)
 {
-    struct sim_metrics metrics;
-    sim_world_metrics(world, &metrics);
-    memcpy(values, &metrics, sizeof metrics);
-    const size_t count = sim_measure_count(world->plan);
-    struct sim_service service;
-    for (size_t i = sim_metric_count; i < count; i += sizeof service / sizeof *values) {
-        const struct sim_measure measure = sim_measure_at(world->plan, i);
-        sim_client_service_measure(world, measure.group, measure.zone, &service);
-        memcpy(values + i, &service, sizeof service);
-    }
+    struct reading reading = {.world = world, .values = values};
+    sim_world_metrics(world, &reading.metrics);
+    sim_measures_visit(world->plan, read_measure, &reading);
 }

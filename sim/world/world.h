@@ -100,6 +100,9 @@ uint64_t sim_world_seed(const struct sim_world *world);
 
 /* The metrics up to now: sim/world/measures.def. */
 void sim_world_metrics(const struct sim_world *world, struct sim_metrics *metrics);
+/* One measure; `metrics` are those of the world now. */
+uint64_t sim_world_measure(const struct sim_world *world, const struct sim_metrics *metrics,
+                           const struct sim_measure *measure);
 /* All of sim_measure_count(), by their numbers. */
 void sim_world_measures(const struct sim_world *world, uint64_t *values);
 
@@ -107,13 +110,11 @@ void sim_world_measures(const struct sim_world *world, uint64_t *values);
 struct sim_outage {
     uint64_t from_ns;
     uint64_t until_ns;
-    uint32_t group; /* The group that did not answer. */
-    uint32_t zone;  /* SIM_NOBODY: all clients of the group; else those of a zone. */
-    bool reads;     /* Else writes. */
+    uint32_t group;           /* The group that did not answer. */
+    struct sim_place clients; /* All clients of the group, or those of a zone or a workload. */
+    bool reads;               /* Else writes. */
 };
-/* Outages in the order of their ends; complete once the run has ended. Ignore those shorter than
- * sim_world_outage_min_ns(): they are ordinary waiting. */
+/* Outages in the order of their ends. Until the run has ended, every wait of 100 ms is listed. */
 const struct sim_outage *sim_world_outages(const struct sim_world *world, size_t *count);
-uint64_t sim_world_outage_min_ns(const struct sim_world *world);
 
 #endif

@@ -188,12 +188,6 @@ struct sim_wait;           /* client_service.c */
 struct sim_leadership;     /* leadership.c */
 struct sim_bound;          /* check/bound.c */
 
-struct sim_histogram { /* Log-linear: 64 buckets a doubling from 1 ns to 2^63. */
-    uint32_t counts[64 * 58 + 128];
-    uint64_t total;
-    uint64_t max;
-};
-
 struct sim_stall {  /* guard.c */
     uint64_t at_ns; /* The time of the last check, */
     uint64_t first; /* and the number of records when it was first seen. */
@@ -250,16 +244,17 @@ struct sim_world {
     struct sim_history_row *history;
     size_t history_count;
     size_t history_capacity;
-    struct sim_histogram latency;
     struct sim_wait *waits; /* client_service.c */
-    uint32_t wait_zones;    /* Number of zones; 0 if all clients are in one. */
+    size_t wait_count;
+    uint32_t wait_zones;     /* Number of zones; 0 if all clients are in one. */
+    uint32_t wait_workloads; /* Number of workloads; 0 if each has a group of its own. */
     struct sim_outage *outages;
     size_t outage_count;
     size_t outage_capacity;
     struct sim_leadership *leadership; /* By group: leadership.c */
     /* check/ */
-    struct sim_checks *checks; /* By group. */
-    struct sim_bound *bounds;  /* In the order of the plan's checks: check/bound.c. */
+    struct sim_checks *checks;      /* By group. */
+    struct sim_bound_check *bounds; /* In the order of the plan's checks: check/bound.c. */
     uint32_t bound_count;
     struct sim_metrics metrics;
 };
@@ -465,11 +460,6 @@ uint32_t sim_workload_plain_write(const struct sim_workload *workload,
                                   const struct sim_node_kind *kind);
 
 /* ---- metrics.c ------------------------------------------------------------------------- */
-void sim_histogram_add(struct sim_histogram *histogram, uint64_t value);
-uint64_t sim_histogram_quantile(const struct sim_histogram *histogram, uint32_t ppm);
-/* One measure; `metrics` are those of the world now. */
-uint64_t sim_world_measure(const struct sim_world *world, const struct sim_metrics *metrics,
-                           const struct sim_measure *measure);
 /* Raise the highest term and commit index to those of a node, whose facts a crash clears. */
 void sim_metrics_look(struct sim_metrics *metrics, const struct sim_env *env);
 
@@ -478,20 +468,24 @@ bool sim_leadership_init(struct sim_world *world);
 /* A node has become leader; it no longer leads, because it has stepped down or is down. */
 void sim_leadership_gained(struct sim_world *world, const struct sim_env *env);
 void sim_leadership_lost(struct sim_world *world, const struct sim_env *env);
-/* When a group had its first leader; 0 if it had none. */
+/* When a group had its first leader; 0 if it had none before the faults ended. */
 uint64_t sim_leadership_begin_ns(const struct sim_world *world, uint32_t group);
 void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *metrics);
 
 /* ---- client_service.c -------------------------------------------------------------------- */
 /* A group has its first leader. */
 void sim_client_service_begins(struct sim_world *world, uint32_t group);
-/* Metrics of the clients of a group, or in a zone; SIM_NOBODY: all. */
-void sim_client_service_measure(const struct sim_world *world, uint32_t group, uint32_t zone,
+/* The service that the clients of a place got. */
+void sim_client_service_measure(const struct sim_world *world, struct sim_place place,
                                 struct sim_service *service);
 
 /* ---- client_stale.c, check/logs/lost.c --------------------------------------------------- */
 uint64_t sim_client_stale_reads(const struct sim_world *world);
 uint64_t sim_checks_lost(const struct sim_world *world);
+
+/* ---- check/checker.c --------------------------------------------------------------------- */
+/* The value of a group's figure, numbered as by sim_kind_figure(). */
+uint64_t sim_checkers_figure(const struct sim_world *world, uint32_t group, uint32_t figure);
 
 /* ---- check/bound.c ----------------------------------------------------------------------- */
 bool sim_bounds_init(struct sim_world *world);
