@@ -7,6 +7,8 @@ nodes_sources += files(
   'common/version.c',
   'config/configuration.c',
   'config/keys.c',
+  'config/review_topics.c',
+  'config/server.c',
 )
 
 nodes_sources += files(
@@ -18,6 +20,7 @@ nodes_sources += files(
 
 nodes_sources += files(
   'metadata/elect.c',
+  'metadata/placement.c',
   'metadata/image.c',
   'metadata/topics.c',
 )
@@ -33,6 +36,7 @@ nodes_sources += files(
   'controller/controller.c',
   'controller/partitions.c',
   'controller/sessions.c',
+  'controller/topics.c',
 )
 
 nodes_sources += files(
@@ -45,7 +49,6 @@ nodes_sources += files(
   'broker/produce.c',
   'broker/replica.c',
   'broker/serve.c',
-  'broker/settings.c',
 )
 
 nodes_sources += files(

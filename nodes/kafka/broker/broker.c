@@ -212,15 +212,16 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
         kafka_fetch_closed(b, env, event->from);
         kafka_observe_closed(b, env, event->from);
     } else if (event->kind == SIM_EVENT_COMMAND) {
-        (event->command == KAFKA_COMMAND_SHUTDOWN ? kafka_shut_down : kafka_ask_to_lead)(b, env);
+        kafka_command(b, env, event);
     }
     settle(b, env);
 }
 
 static const char *const no_messages[] = {NULL};
-static const char *const commands[] = {[KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown",
-                                       [KAFKA_COMMAND_LEAD] = "take_leadership",
-                                       NULL};
+static const char *const commands[] = {
+    [KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown", [KAFKA_COMMAND_LEAD] = "take_leadership",
+    [KAFKA_COMMAND_PREFERRED] = "elect_preferred",    [KAFKA_COMMAND_UNCLEAN] = "elect_unclean",
+    [KAFKA_COMMAND_REPLACE] = "take_replicas",        NULL};
 
 const struct sim_node_kind kafka_broker_kind = {
     .name = "kafka_broker",
@@ -229,7 +230,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .event = broker_event,
     .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
-    .settings = kafka_broker_settings,
+    .settings = kafka_server_settings,
     .setting_count = KAFKA_SET_COUNT,
     .facts = facts,
     .fact_count = KAFKA_BROKER_FACTS,

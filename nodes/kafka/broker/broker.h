@@ -1,7 +1,6 @@
 /* The kind `kafka_broker`.
  *
  *     broker.c      the kind; handles events and their consequences
- *     settings      in broker_settings.c
  *     lifecycle.c   registration, heartbeats, shutdown
  *     observer.c    fetches the metadata log; partitions get leaders and followers
  *     produce.c     writes of producers; waits for replicas
@@ -15,23 +14,7 @@
 #define NODES_KAFKA_BROKER_BROKER_H
 
 #include "nodes/kafka/broker/replica.h"
-#include "nodes/kafka/common/protocol.h"
-
-enum kafka_broker_setting {
-    KAFKA_SET_CONTROLLERS,
-    KAFKA_SET_VERSION,
-    KAFKA_SET_HEARTBEAT,
-    KAFKA_SET_LAG,
-    KAFKA_SET_FETCH_WAIT,
-    KAFKA_SET_FETCH_BACKOFF,
-    KAFKA_SET_SOCKET_TIMEOUT,
-    KAFKA_SET_CHECKPOINT,
-    KAFKA_SET_WRITEBACK,
-    KAFKA_SET_GROUP_DELAY,
-    KAFKA_SET_TXN_VERSION,
-    KAFKA_SET_TXN_INTERVAL,
-    KAFKA_SET_COUNT
-};
+#include "nodes/kafka/config/server.h"
 
 enum kafka_broker_fact {
     KAFKA_BROKER_STATE,
@@ -40,7 +23,13 @@ enum kafka_broker_fact {
     KAFKA_BROKER_FACTS
 };
 
-enum kafka_broker_command { KAFKA_COMMAND_SHUTDOWN, KAFKA_COMMAND_LEAD };
+enum kafka_broker_command {
+    KAFKA_COMMAND_SHUTDOWN,
+    KAFKA_COMMAND_LEAD,
+    KAFKA_COMMAND_PREFERRED,
+    KAFKA_COMMAND_UNCLEAN,
+    KAFKA_COMMAND_REPLACE
+};
 
 /* Notifications to the checks (sim_tell()). */
 enum kafka_broker_tell {
@@ -164,7 +153,6 @@ struct kafka_broker {
 };
 
 extern const struct sim_node_kind kafka_broker_kind;
-extern const struct sim_setting kafka_broker_settings[KAFKA_SET_COUNT];
 
 /* ---- Between its files --------------------------------------------------------------------- */
 
@@ -184,7 +172,8 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env);
 void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_shut_down(struct kafka_broker *b, struct sim_env *env);
-void kafka_ask_to_lead(struct kafka_broker *b, struct sim_env *env);
+void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_info. */
 
 void kafka_observe(struct kafka_broker *b, struct sim_env *env);
 /* A request has timed out, or a pause is over. */
@@ -192,6 +181,8 @@ void kafka_observe_late(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
 void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all partitions. */
+/* Delete the log of a partition that was moved away from this broker. */
+void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
 void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
 
 void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);

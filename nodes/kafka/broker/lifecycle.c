@@ -1,6 +1,7 @@
 /* A broker registers with the active controller, sends heartbeats, and shuts down cleanly. */
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/metadata/elect.h"
 
 #define HASTE_NS (10 * SIM_MS) /* Between heartbeats until it has the metadata, */
 #define RETRY_NS (2 * SIM_S)   /* and between other failed attempts. */
@@ -17,13 +18,19 @@ static void beat_after(struct kafka_broker *b, struct sim_env *env, uint64_t del
     sim_timer_set(env, b->timers + KAFKA_TIMER_HEARTBEAT, delay_ns);
 }
 
+uint32_t kafka_rack(const struct sim_env *env)
+{
+    return *sim_setting_text(env, KAFKA_SET_RACK) ? sim_zone(env, sim_self(env)) + 1 : 0;
+}
+
 void kafka_register(struct kafka_broker *b, struct sim_env *env)
 {
-    uint8_t bytes[20];
+    uint8_t bytes[24];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     kafka_put32(&out, (int32_t)b->self);
     kafka_put64(&out, (int64_t)b->incarnation);
     kafka_put64(&out, b->previous_epoch);
+    kafka_put32(&out, (int32_t)kafka_rack(env));
     ask_controller(b, env, KAFKA_BROKER_REGISTRATION, &out);
     beat_after(b, env, RETRY_NS);
 }
@@ -103,12 +110,24 @@ void kafka_shut_down(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
-void kafka_ask_to_lead(struct kafka_broker *b, struct sim_env *env)
+void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    uint8_t bytes[4];
+    static const int32_t elections[] = {[KAFKA_COMMAND_LEAD] = KAFKA_ELECT_ANY,
+                                        [KAFKA_COMMAND_PREFERRED] = KAFKA_ELECT_PREFERRED,
+                                        [KAFKA_COMMAND_UNCLEAN] = KAFKA_ELECT_UNCLEAN};
+    uint8_t bytes[8];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
-    kafka_put32(&out, (int32_t)b->self);
-    ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
+    if (event->command == KAFKA_COMMAND_SHUTDOWN) {
+        kafka_shut_down(b, env);
+    } else if (event->command != KAFKA_COMMAND_REPLACE) {
+        kafka_put32(&out, (int32_t)b->self);
+        kafka_put32(&out, elections[event->command]);
+        ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
+    } else if (event->peers) {
+        kafka_put32(&out, __builtin_ctzll(event->peers));
+        kafka_put32(&out, (int32_t)b->self);
+        ask_controller(b, env, KAFKA_ALTER_PARTITION_REASSIGNMENTS, &out);
+    }
 }
 
 void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which)

@@ -118,11 +118,27 @@ static void tell_leader(const struct kafka_replica *r, struct sim_env *env, bool
              4);
 }
 
+void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
+    struct kafka_slot *slot = kafka_slot(b, partition);
+    if (!slot || slot->replica.role == KAFKA_NO_ROLE) {
+        return;
+    }
+    const bool led = slot->replica.role == KAFKA_LEADER;
+    kafka_replica_delete(&slot->replica, env);
+    if (led) {
+        kafka_groups_lead(b, env, partition, false);
+        kafka_transactions_lead(b, env, partition, false);
+    }
+    kafka_touch(b, env, partition);
+}
+
 static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
 {
     const struct kafka_partition_info *info = &b->image.partitions[partition];
     const struct kafka_around around = kafka_around(b, env);
     if (!(kafka_partition_replicas(info) & kafka_bit((int32_t)b->self))) {
+        kafka_delete_replica(b, env, partition);
         return;
     }
     struct kafka_slot *slot = open_slot(b, env, partition);

@@ -6,6 +6,25 @@ void kafka_replica_init(struct kafka_replica *r, uint32_t partition)
         .partition = partition, .leader = -1, .leader_epoch = -1, .partition_epoch = -1};
 }
 
+void kafka_replica_delete(struct kafka_replica *r, struct sim_env *env)
+{
+    struct kafka_log log = r->log;
+    kafka_log_restart_at(&log, env, 0);
+    sim_release(env, r->followers);
+    kafka_replica_init(r, r->partition);
+    r->log = log;
+}
+
+static struct kafka_follower *follower_of(const struct kafka_replica *r, int32_t broker)
+{
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        if (r->replicas[i] == broker) {
+            return &r->followers[i];
+        }
+    }
+    return NULL;
+}
+
 /* ---- Roles --------------------------------------------------------------------------------- */
 
 /* A new leader's initial state of a follower: members of the ISR count as caught up, and have
@@ -23,6 +42,25 @@ static void reset_follower(struct kafka_follower *f, bool was_leader, bool in_is
                                      .caught_up_ns = caught_up_ns,
                                      .broker_epoch = KAFKA_EPOCH_UNSET};
     }
+}
+
+/* A reassignment changes the places of the followers, and adds new ones. */
+static void take_replicas(struct kafka_replica *r, const struct kafka_partition_info *info)
+{
+    if (r->followers) {
+        struct kafka_follower followers[KAFKA_REPLICAS_MAX];
+        for (uint32_t i = 0; i < info->replica_count; i++) {
+            const struct kafka_follower *known = follower_of(r, info->replicas[i]);
+            if (known) {
+                followers[i] = *known;
+            } else {
+                reset_follower(&followers[i], false, false, 0, 0);
+            }
+        }
+        memcpy(r->followers, followers, info->replica_count * sizeof *followers);
+    }
+    r->replica_count = info->replica_count;
+    memcpy(r->replicas, info->replicas, sizeof r->replicas);
 }
 
 static void begin_epoch(struct kafka_replica *r, struct sim_env *env,
@@ -54,8 +92,7 @@ bool kafka_become_leader(struct kafka_replica *r, struct sim_env *env,
     if (info->partition_epoch < r->partition_epoch) {
         return false;
     }
-    r->replica_count = info->replica_count;
-    memcpy(r->replicas, info->replicas, sizeof r->replicas);
+    take_replicas(r, info);
     r->min_isr = kafka_effective_min_isr(around->image, info);
     if (info->leader_epoch > r->leader_epoch) {
         begin_epoch(r, env, around, info);
@@ -189,16 +226,6 @@ kafka_set kafka_shrink_isr(struct kafka_replica *r, const struct kafka_around *a
         r->pending_isr = r->isr & ~late;
     }
     return late;
-}
-
-static struct kafka_follower *follower_of(const struct kafka_replica *r, int32_t broker)
-{
-    for (uint32_t i = 0; i < r->replica_count; i++) {
-        if (r->replicas[i] == broker) {
-            return &r->followers[i];
-        }
-    }
-    return NULL;
 }
 
 bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around, int32_t follower)

@@ -55,6 +55,9 @@ struct kafka_around {
 
 void kafka_replica_init(struct kafka_replica *r, uint32_t partition);
 
+/* Drop its role and its log. */
+void kafka_replica_delete(struct kafka_replica *r, struct sim_env *env);
+
 /* New metadata makes the replica a leader. False if the metadata is older than what it has. */
 bool kafka_become_leader(struct kafka_replica *r, struct sim_env *env,
                          const struct kafka_around *around,

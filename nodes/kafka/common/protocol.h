@@ -29,6 +29,8 @@
     M(BROKER_HEARTBEAT, "BrokerHeartbeat")                                                         \
     M(ALTER_PARTITION, "AlterPartition")                                                           \
     M(ELECT_LEADERS, "ElectLeaders")                                                               \
+    M(ALTER_PARTITION_REASSIGNMENTS, "AlterPartitionReassignments")                                \
+    M(OFFSET_FOR_LEADER_EPOCH, "OffsetForLeaderEpoch")                                             \
     M(FETCH_METADATA, "FetchMetadata")                                                             \
     M(VOTE, "Vote")                                                                                \
     M(BEGIN_QUORUM_EPOCH, "BeginQuorumEpoch")                                                      \

@@ -27,6 +27,17 @@ extern const struct sim_configuration kafka_consumer_configuration;
         .protocol = &kafka_protocol, .summary = text                                               \
     }
 
+#define KAFKA_OPTIONAL_SERVERS(setting, text)                                                      \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = -1,           \
+        .protocol = &kafka_protocol, .summary = text                                               \
+    }
+#define KAFKA_TEXT(setting, text)                                                                  \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1,            \
+        .summary = text                                                                            \
+    }
+
 /* A setting in milliseconds, as nanoseconds. */
 static inline uint64_t kafka_ms(const struct sim_env *env, uint32_t setting)
 {

@@ -1,16 +1,17 @@
 /* The defaults of Kafka's settings, and the combinations that Kafka refuses to start with. Settings
  * are found by name, so that this serves every kind that embeds a client. */
-#include "sim/plan/configuration.h"
+#include "nodes/kafka/config/review.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 
-#include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/config/keys.h"
+#include "nodes/kafka/controller/controller.h"
 
 #define ACKS_ALL 2 /* Its index in kafka_acks. */
 
-/* -1 if the kind has no such setting, as for a text or a group that is not set. */
-static int64_t value_of(const struct sim_plan_node *node, const char *name)
+int64_t kafka_value(const struct sim_plan_node *node, const char *name)
 {
     const uint32_t i = sim_setting_named(node->kind, name);
     return i == SIM_NOBODY ? -1 : node->settings[i].low;
@@ -18,7 +19,7 @@ static int64_t value_of(const struct sim_plan_node *node, const char *name)
 
 static int64_t version_of(const struct sim_plan_node *node)
 {
-    const int64_t version = value_of(node, "kafka.version");
+    const int64_t version = kafka_value(node, "kafka.version");
     return version < 0 ? KAFKA_KRAFT_4_X : version;
 }
 
@@ -27,9 +28,9 @@ static int64_t version_of(const struct sim_plan_node *node)
 /* The setting that rules out idempotence; NULL if there is none. */
 static const char *against_idempotence(const struct sim_plan_node *node)
 {
-    return value_of(node, "acks") < ACKS_ALL ? "acks"
-           : value_of(node, "retries") == 0  ? "retries"
-                                             : NULL;
+    return kafka_value(node, "acks") < ACKS_ALL ? "acks"
+           : kafka_value(node, "retries") == 0  ? "retries"
+                                                : NULL;
 }
 
 static struct sim_value standard(const struct sim_plan_node *node, uint32_t index)
@@ -37,21 +38,31 @@ static struct sim_value standard(const struct sim_plan_node *node, uint32_t inde
     const struct sim_setting *setting = &node->kind->settings[index];
     const char *name = setting->name;
     int64_t value = kafka_default(version_of(node), setting);
-    if (strcmp(name, "kafka.version") == 0 && value_of(node, "zookeeper.connect") >= 0) {
+    if (strcmp(name, "kafka.version") == 0 && kafka_value(node, "zookeeper.connect") >= 0) {
         value = KAFKA_ZK_3_9;
     } else if (strcmp(name, "enable.idempotence") == 0) {
         const bool too_many = kafka_release(version_of(node)) < 400 &&
-                              value_of(node, "max.in.flight.requests.per.connection") > 5;
-        value = value_of(node, "transactional.id") >= 0 ||
+                              kafka_value(node, "max.in.flight.requests.per.connection") > 5;
+        value = kafka_value(node, "transactional.id") >= 0 ||
                 (value && !too_many && !against_idempotence(node));
     } else if ((strcmp(name, "acks") == 0 || strcmp(name, "retries") == 0) &&
-               value_of(node, "enable.idempotence") > 0) {
+               kafka_value(node, "enable.idempotence") > 0) {
         return setting->standard; /* Idempotence overrides the old defaults. */
     }
     return value == setting->standard.low ? setting->standard : (struct sim_value){value, value};
 }
 
 /* ---- Refusals ------------------------------------------------------------------------------ */
+
+void kafka_refuse(struct sim_review *review, const char *setting, const char *format, ...)
+{
+    char message[280];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    review->refuse(review, setting, message);
+}
 
 /* Values that a release must be new enough for. */
 static const struct {
@@ -68,13 +79,11 @@ static void review_features(const struct sim_plan_node *node, struct sim_review 
 {
     for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
         const unsigned release = features[i].release;
-        if (value_of(node, features[i].setting) >= features[i].from &&
+        if (kafka_value(node, features[i].setting) >= features[i].from &&
             kafka_release(version_of(node)) < release) {
-            char message[160];
-            (void)snprintf(message, sizeof message,
-                           "UNSUPPORTED_VERSION: this needs Kafka %u.%u, and kafka.version is %s",
-                           release / 100, release % 100, kafka_versions[version_of(node)]);
-            review->refuse(review, features[i].setting, message);
+            kafka_refuse(review, features[i].setting,
+                         "UNSUPPORTED_VERSION: this needs Kafka %u.%u, and kafka.version is %s",
+                         release / 100, release % 100, kafka_versions[version_of(node)]);
         }
     }
 }
@@ -86,7 +95,7 @@ static void review_idempotence(const struct sim_plan_node *node, struct sim_revi
                        "ConfigException: an idempotent or transactional producer needs acks=all "
                        "and retries above 0");
     }
-    if (value_of(node, "max.in.flight.requests.per.connection") > 5) {
+    if (kafka_value(node, "max.in.flight.requests.per.connection") > 5) {
         review->refuse(review, "max.in.flight.requests.per.connection",
                        "ConfigException: an idempotent producer has at most 5 requests in flight");
     }
@@ -95,25 +104,72 @@ static void review_idempotence(const struct sim_plan_node *node, struct sim_revi
 static void review_client(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
-    const int64_t delivery_ms = value_of(node, "delivery.timeout.ms");
-    const int64_t session_ms = value_of(node, "session.timeout.ms");
+    const int64_t delivery_ms = kafka_value(node, "delivery.timeout.ms");
+    const int64_t session_ms = kafka_value(node, "session.timeout.ms");
     review_features(node, review);
-    if (value_of(node, "enable.idempotence") > 0) {
+    kafka_review_client_topics(plan, group, review);
+    if (kafka_value(node, "enable.idempotence") > 0) {
         review_idempotence(node, review);
-    } else if (value_of(node, "transactional.id") >= 0) {
+    } else if (kafka_value(node, "transactional.id") >= 0) {
         review->refuse(review, "enable.idempotence",
                        "ConfigException: a transactional.id needs enable.idempotence=true");
     }
     if (delivery_ms >= 0 &&
-        delivery_ms < value_of(node, "linger.ms") + value_of(node, "request.timeout.ms")) {
+        delivery_ms < kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms")) {
         review->refuse(
             review, "delivery.timeout.ms",
             "ConfigException: delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
     }
-    if (session_ms >= 0 && value_of(node, "heartbeat.interval.ms") >= session_ms) {
+    if (session_ms >= 0 && kafka_value(node, "heartbeat.interval.ms") >= session_ms) {
         review->refuse(
             review, "heartbeat.interval.ms",
             "IllegalArgumentException: heartbeat.interval.ms must be below session.timeout.ms");
+    }
+}
+
+bool kafka_changes(const struct sim_plan *plan, const struct sim_fault *fault, uint32_t group)
+{
+    const struct sim_plan_group *g = &plan->groups[group];
+    for (uint32_t i = 0; fault->kind == SIM_FAULT_ADMIN_SET && i < g->node_count; i++) {
+        if (sim_selection_may_hold(plan, &fault->targets, g->first_node + i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A fault changes a setting only on the nodes that it names, so these must be the ones that read
+ * it. */
+static void review_changes(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const bool is_broker = sim_group_node(plan, group)->kind == &kafka_broker_kind;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *f = &plan->faults[i];
+        if (kafka_changes(plan, f, group) && f->index != KAFKA_SET_VERSION &&
+            is_broker == (f->index >= KAFKA_CONTROLLER_ELECTION_TIMEOUT)) {
+            const char *name = kafka_server_settings[f->index].name;
+            kafka_refuse(
+                review, name,
+                "an admin fault changes %s on \"%s\", but the %s read it: name them in \"of\"",
+                name, plan->groups[group].name, is_broker ? "controllers" : "brokers");
+        }
+    }
+}
+
+static void review_control_plane(const struct sim_plan *plan, uint32_t group,
+                                 struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const int64_t quorum = node->settings[KAFKA_SET_CONTROLLERS].low;
+    const bool zookeeper = kafka_value(node, "zookeeper.connect") >= 0;
+    if (quorum >= 0 ? sim_group_node(plan, (uint32_t)quorum)->kind != &kafka_controller_kind
+                    : !zookeeper && node->kind == &kafka_broker_kind) {
+        review->refuse(review, "controller.quorum.bootstrap.servers",
+                       "ConfigException: a broker needs a group of kind kafka_controller here, or "
+                       "zookeeper.connect");
+    }
+    if (!zookeeper) {
+        review_changes(plan, group, review);
     }
 }
 
@@ -121,12 +177,15 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
     review_features(node, review);
-    if (value_of(node, "replica.fetch.wait.max.ms") > value_of(node, "replica.lag.time.max.ms")) {
+    review_control_plane(plan, group, review);
+    kafka_review_topics(plan, group, review);
+    if (kafka_value(node, "replica.fetch.wait.max.ms") >
+        kafka_value(node, "replica.lag.time.max.ms")) {
         review->refuse(review, "replica.lag.time.max.ms",
                        "IllegalArgumentException: replica.fetch.wait.max.ms must not exceed "
                        "replica.lag.time.max.ms");
     }
-    if (value_of(node, "zookeeper.connect") >= 0 && kafka_release(version_of(node)) >= 400) {
+    if (kafka_value(node, "zookeeper.connect") >= 0 && kafka_release(version_of(node)) >= 400) {
         review->refuse(
             review, "zookeeper.connect",
             "ConfigException: Kafka 4 has no ZooKeeper mode; set kafka.version to zk-3.9 or older");

@@ -16,65 +16,6 @@ static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
     [KAFKA_CONTROLLER_OFFLINE] = {.name = "offline_partitions"},
     [KAFKA_CONTROLLER_UNDER_MIN_ISR] = {.name = "under_min_isr_partitions"}};
 
-static const struct sim_setting settings[KAFKA_CONTROLLER_SETTINGS] = {
-    [KAFKA_CONTROLLER_ELECTION_TIMEOUT] =
-        KAFKA_NUMBER("controller.quorum.election.timeout.ms", 1000, 1,
-                     "an election is tried again after this to twice this"),
-    [KAFKA_CONTROLLER_FETCH_TIMEOUT] =
-        KAFKA_NUMBER("controller.quorum.fetch.timeout.ms", 2000, 1,
-                     "a voter that cannot fetch for this long asks for votes; a leader that no "
-                     "majority fetches from for 1.5 times this resigns"),
-    [KAFKA_CONTROLLER_LINGER] =
-        KAFKA_NUMBER("controller.quorum.append.linger.ms", 25, 0,
-                     "records wait this long for others to be flushed with"),
-    [KAFKA_CONTROLLER_REQUEST_TIMEOUT] =
-        KAFKA_NUMBER("controller.quorum.request.timeout.ms", 2000, 1,
-                     "a request without an answer is sent again"),
-    [KAFKA_CONTROLLER_BACKOFF] =
-        KAFKA_NUMBER("controller.quorum.retry.backoff.ms", 20, 1, "pause after a refused request"),
-    [KAFKA_CONTROLLER_VERSION] = KAFKA_VERSION_SETTING,
-    [KAFKA_CONTROLLER_SESSION] =
-        KAFKA_NUMBER("broker.session.timeout.ms", 9000, 1,
-                     "a broker without a heartbeat for this long is fenced"),
-    [KAFKA_CONTROLLER_TOPICS] =
-        {.name = "topics",
-         .type = SIM_SETTING_TEXT,
-         .standard = {-1, -1},
-         .minimum = -1,
-         .summary = "topics to create once the brokers are there, as kafka-topics.sh takes them: "
-                    "--topic orders --partitions 3 --replication-factor 3"},
-    [KAFKA_CONTROLLER_PARTITIONS] =
-        KAFKA_NUMBER("num.partitions", 1, 1, "of a topic that does not say how many"),
-    [KAFKA_CONTROLLER_REPLICATION] =
-        KAFKA_NUMBER("default.replication.factor", 1, 1, "of a topic that does not say how many"),
-    [KAFKA_CONTROLLER_MIN_ISR] =
-        KAFKA_NUMBER("min.insync.replicas", 1, 1,
-                     "below so many in-sync replicas, writes with acks=all are refused"),
-    [KAFKA_CONTROLLER_UNCLEAN] =
-        KAFKA_FLAG("unclean.leader.election.enable", 0,
-                   "if no in-sync replica is left, one that lacks records may lead"),
-    [KAFKA_CONTROLLER_UNCLEAN_INTERVAL] =
-        KAFKA_NUMBER("unclean.leader.election.interval.ms", 300000, 1,
-                     "how often partitions without a leader are looked at"),
-    [KAFKA_CONTROLLER_REBALANCE] = KAFKA_FLAG("auto.leader.rebalance.enable", 1,
-                                              "leadership goes back to the preferred replicas"),
-    [KAFKA_CONTROLLER_REBALANCE_INTERVAL] = KAFKA_NUMBER("leader.imbalance.check.interval.seconds",
-                                                         300, 1, "how often that is looked at"),
-    [KAFKA_CONTROLLER_ELR] = KAFKA_NUMBER("eligible.leader.replicas.version", 1, 0,
-                                          "1: remember who left the ISR below min.insync.replicas "
-                                          "and may still lead (KIP-966)"),
-    [KAFKA_CONTROLLER_OFFSETS_PARTITIONS] =
-        KAFKA_NUMBER("offsets.topic.num.partitions", 50, 1, "of __consumer_offsets"),
-    [KAFKA_CONTROLLER_OFFSETS_REPLICATION] =
-        KAFKA_NUMBER("offsets.topic.replication.factor", 3, 1, "of __consumer_offsets"),
-    [KAFKA_CONTROLLER_TXN_PARTITIONS] =
-        KAFKA_NUMBER("transaction.state.log.num.partitions", 50, 1, "of __transaction_state"),
-    [KAFKA_CONTROLLER_TXN_REPLICATION] =
-        KAFKA_NUMBER("transaction.state.log.replication.factor", 3, 1, "of __transaction_state"),
-    [KAFKA_CONTROLLER_TXN_MIN_ISR] =
-        KAFKA_NUMBER("transaction.state.log.min.isr", 2, 1, "of __transaction_state"),
-};
-
 /* ---- Records and answers ------------------------------------------------------------------- */
 
 static void apply_until(struct kafka_controller *c, struct sim_env *env, int64_t end)
@@ -269,7 +210,8 @@ static void broker_asks(struct kafka_controller *c, struct sim_env *env,
         kafka_topic_wanted(c, env, event);
         break;
     case KAFKA_ELECT_LEADERS:
-        kafka_broker_leads(c, env, event);
+    case KAFKA_ALTER_PARTITION_REASSIGNMENTS:
+        kafka_operator_asks(c, env, event);
         break;
     default:
         break;
@@ -285,7 +227,7 @@ static void boot(struct kafka_controller *c, struct sim_env *env)
         .request_ns = kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT),
         .backoff_ns = kafka_ms(env, KAFKA_CONTROLLER_BACKOFF)};
     c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);
-    c->rules = kafka_rules(sim_setting(env, KAFKA_CONTROLLER_VERSION));
+    c->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
     c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
     kafka_image_init(&c->image);
     kafka_quorum_boot(&c->quorum, env, &times, c->bugs);
@@ -317,8 +259,8 @@ const struct sim_node_kind kafka_controller_kind = {
     .event = controller_event,
     .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
-    .settings = settings,
-    .setting_count = KAFKA_CONTROLLER_SETTINGS,
+    .settings = kafka_server_settings,
+    .setting_count = KAFKA_SET_COUNT,
     .facts = facts,
     .fact_count = KAFKA_CONTROLLER_FACTS,
     .streams = true,

@@ -7,39 +7,15 @@
  *
  *     controller.c   the kind; becoming active; answers that wait for a commit
  *     sessions.c     brokers register, send heartbeats, are fenced
- *     partitions.c   topics are created, leaders elected, ISRs changed */
+ *     partitions.c   leaders are elected, ISRs changed, replicas moved
+ *     topics.c       topics are created and configured */
 #ifndef NODES_KAFKA_CONTROLLER_CONTROLLER_H
 #define NODES_KAFKA_CONTROLLER_CONTROLLER_H
 
 #include "nodes/kafka/common/bugs.h"
-#include "nodes/kafka/common/version.h"
+#include "nodes/kafka/config/server.h"
 #include "nodes/kafka/kraft/quorum.h"
 #include "nodes/kafka/metadata/elect.h"
-
-enum kafka_controller_setting {
-    KAFKA_CONTROLLER_ELECTION_TIMEOUT,
-    KAFKA_CONTROLLER_FETCH_TIMEOUT,
-    KAFKA_CONTROLLER_LINGER,
-    KAFKA_CONTROLLER_REQUEST_TIMEOUT,
-    KAFKA_CONTROLLER_BACKOFF,
-    KAFKA_CONTROLLER_VERSION,
-    KAFKA_CONTROLLER_SESSION,
-    KAFKA_CONTROLLER_TOPICS,
-    KAFKA_CONTROLLER_PARTITIONS,
-    KAFKA_CONTROLLER_REPLICATION,
-    KAFKA_CONTROLLER_MIN_ISR,
-    KAFKA_CONTROLLER_UNCLEAN,
-    KAFKA_CONTROLLER_UNCLEAN_INTERVAL,
-    KAFKA_CONTROLLER_REBALANCE,
-    KAFKA_CONTROLLER_REBALANCE_INTERVAL,
-    KAFKA_CONTROLLER_ELR,
-    KAFKA_CONTROLLER_OFFSETS_PARTITIONS,
-    KAFKA_CONTROLLER_OFFSETS_REPLICATION,
-    KAFKA_CONTROLLER_TXN_PARTITIONS,
-    KAFKA_CONTROLLER_TXN_REPLICATION,
-    KAFKA_CONTROLLER_TXN_MIN_ISR,
-    KAFKA_CONTROLLER_SETTINGS
-};
 
 enum kafka_controller_fact {
     KAFKA_CONTROLLER_ROLE,
@@ -101,15 +77,20 @@ void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
 void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event);
 
+void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                           const struct kafka_partition_info *partition);
+/* Begin a reassignment. */
+void kafka_move_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                          const struct kafka_assignment *target);
 /* A broker is no longer live, or live again. `lossy`: it may have lost the end of its logs. */
 void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t broker,
                        bool lossy);
 void kafka_broker_back(struct kafka_controller *c, struct sim_env *env);
 void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
                               const struct sim_event *event);
-/* A broker asks to lead all partitions in which it is in sync, as an operator's tool would. */
-void kafka_broker_leads(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event);
+/* ElectLeaders and AlterPartitionReassignments. */
+void kafka_operator_asks(struct kafka_controller *c, struct sim_env *env,
+                         const struct sim_event *event);
 /* A broker needs an internal topic. */
 void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event);

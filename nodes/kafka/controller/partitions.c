@@ -1,13 +1,16 @@
-/* The active controller creates partitions, elects their leaders, and decides on changes of their
- * in-sync replicas. */
-#include <stdio.h>
-
+/* The active controller elects the leaders of partitions, and changes their ISRs and replicas.
+ * Operators ask for that with these messages, which have no answers:
+ *
+ *     ElectLeaders                 broker 4 | enum kafka_election 4
+ *     AlterPartitionReassignments  from broker 4 | to broker 4
+ *
+ * KAFKA_ELECT_ANY makes that broker the leader wherever it is in sync. */
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/controller/controller.h"
-#include "nodes/kafka/metadata/topics.h"
+#include "nodes/kafka/metadata/placement.h"
 
-static void write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
-                            const struct kafka_partition_info *partition)
+void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                           const struct kafka_partition_info *partition)
 {
     uint8_t bytes[KAFKA_RECORD_BYTES];
     struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
@@ -15,18 +18,8 @@ static void write_partition(struct kafka_controller *c, struct sim_env *env, uin
     kafka_controller_write(c, env, &record);
 }
 
-static void write_topic(struct kafka_controller *c, struct sim_env *env, uint32_t number,
-                        const struct kafka_topic *topic)
-{
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
-    kafka_record_topic(&record, number, topic);
-    kafka_controller_write(c, env, &record);
-}
-
 /* ---- Elections ----------------------------------------------------------------------------- */
 
-/* Set the ISR of a partition, and elect a leader if it needs one. */
 static void change(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                    kafka_set target, kafka_set lossy, enum kafka_election election)
 {
@@ -38,9 +31,44 @@ static void change(struct kafka_controller *c, struct sim_env *env, uint32_t num
         .lossy = lossy,
         .election = election == KAFKA_ELECT_ANY && unclean ? KAFKA_ELECT_UNCLEAN : election,
         .min_isr = kafka_effective_min_isr(&c->image, &partition),
-        .elr = sim_setting(env, KAFKA_CONTROLLER_ELR) > 0};
+        .elr = sim_setting(env, KAFKA_CONTROLLER_ELR) > 0,
+        .missing_rules = ~c->rules,
+        .bugs = c->bugs};
     if (kafka_elect(&partition, &how)) {
-        write_partition(c, env, number, &partition);
+        kafka_write_partition(c, env, number, &partition);
+    }
+}
+
+/* `forced`: by an operator, whatever unclean.leader.election.enable says. */
+static void elect(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                  enum kafka_election election, bool forced)
+{
+    const struct kafka_partition_info *p = &c->image.partitions[number];
+    const bool wanted = election == KAFKA_ELECT_PREFERRED
+                            ? p->leader >= 0 && p->leader != p->replicas[0]
+                            : p->leader < 0 && (forced || c->image.topics[p->topic].unclean);
+    if (wanted) {
+        change(c, env, number, p->isr, 0, election);
+    }
+}
+
+void kafka_elect_all(struct kafka_controller *c, struct sim_env *env, enum kafka_election election)
+{
+    for (uint32_t i = 0; i < c->image.partition_count; i++) {
+        elect(c, env, i, election, false);
+    }
+}
+
+static void move_leader(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                        int32_t broker)
+{
+    struct kafka_partition_info p = c->image.partitions[number];
+    if (p.leader != broker && (p.isr & kafka_active_brokers(&c->image) & kafka_bit(broker))) {
+        p.leader = broker;
+        p.last_known = -1;
+        p.leader_epoch++;
+        p.partition_epoch++;
+        kafka_write_partition(c, env, number, &p);
     }
 }
 
@@ -61,19 +89,6 @@ void kafka_broker_back(struct kafka_controller *c, struct sim_env *env)
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         if (c->image.partitions[i].leader < 0) {
             change(c, env, i, c->image.partitions[i].isr, 0, KAFKA_ELECT_ANY);
-        }
-    }
-}
-
-void kafka_elect_all(struct kafka_controller *c, struct sim_env *env, enum kafka_election election)
-{
-    for (uint32_t i = 0; i < c->image.partition_count; i++) {
-        const struct kafka_partition_info *p = &c->image.partitions[i];
-        const bool wanted = election == KAFKA_ELECT_PREFERRED
-                                ? p->leader >= 0 && p->leader != p->replicas[0]
-                                : p->leader < 0 && c->image.topics[p->topic].unclean;
-        if (wanted) {
-            change(c, env, i, p->isr, 0, election);
         }
     }
 }
@@ -108,7 +123,7 @@ static enum kafka_error alter(struct kafka_controller *c, struct sim_env *env, u
         struct kafka_partition_info recovered = c->image.partitions[number];
         recovered.recovering = false;
         recovered.partition_epoch++;
-        write_partition(c, env, number, &recovered);
+        kafka_write_partition(c, env, number, &recovered);
     }
     change(c, env, number, alter->isr, 0, KAFKA_ELECT_ANY);
     return c->image.partitions[number].leader == (int32_t)alter->sender ? KAFKA_NONE
@@ -149,176 +164,49 @@ void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
     kafka_controller_answer(c, env, event->from, KAFKA_ALTER_PARTITION_RESPONSE, &out);
 }
 
-/* ---- Leadership on request ----------------------------------------------------------------- */
+/* ---- Reassignment -------------------------------------------------------------------------- */
 
-void kafka_broker_leads(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event)
+void kafka_move_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                          const struct kafka_assignment *target)
+{
+    struct kafka_partition_info p = c->image.partitions[number];
+    if (kafka_reassign(&p, target)) {
+        kafka_write_partition(c, env, number, &p);
+        change(c, env, number, p.isr, 0, KAFKA_ELECT_ANY); /* It may be complete. */
+    }
+}
+
+static void move_replica(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                         int32_t from, int32_t to)
+{
+    const struct kafka_partition_info *p = &c->image.partitions[number];
+    struct kafka_assignment target = {0};
+    for (uint32_t i = 0; i < p->replica_count; i++) {
+        if (!(p->removing & kafka_bit(p->replicas[i])) &&
+            !kafka_assign(&target, p->replicas[i] == from ? to : p->replicas[i])) {
+            return; /* Both brokers have a replica. */
+        }
+    }
+    kafka_move_partition(c, env, number, &target);
+}
+
+void kafka_operator_asks(struct kafka_controller *c, struct sim_env *env,
+                         const struct sim_event *event)
 {
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
     const int32_t broker = kafka_take32(&in);
-    const bool known = !in.bad && (uint32_t)broker < KAFKA_BROKERS_MAX;
-    for (uint32_t i = 0; known && i < c->image.partition_count; i++) {
-        struct kafka_partition_info p = c->image.partitions[i];
-        if (p.leader != broker && (p.isr & kafka_active_brokers(&c->image) & kafka_bit(broker))) {
-            p.leader = broker;
-            p.last_known = -1;
-            p.leader_epoch++;
-            p.partition_epoch++;
-            write_partition(c, env, i, &p);
+    const int32_t argument = kafka_take32(&in);
+    if (in.bad || (uint32_t)broker >= KAFKA_BROKERS_MAX ||
+        (uint32_t)argument >= KAFKA_BROKERS_MAX) {
+        return;
+    }
+    for (uint32_t i = 0; i < c->image.partition_count; i++) {
+        if (event->message_kind == KAFKA_ALTER_PARTITION_REASSIGNMENTS) {
+            move_replica(c, env, i, broker, argument);
+        } else if (argument == KAFKA_ELECT_ANY) {
+            move_leader(c, env, i, broker);
+        } else if (argument <= KAFKA_ELECT_UNCLEAN) {
+            elect(c, env, i, (enum kafka_election)argument, true);
         }
-    }
-}
-
-/* ---- Settings of the cluster --------------------------------------------------------------- */
-
-/* After a change of min.insync.replicas, replicas that were eligible before may lack records
- * acknowledged since. */
-static void forget_eligible(struct kafka_controller *c, struct sim_env *env,
-                            const struct kafka_topic *topic)
-{
-    for (uint32_t i = topic->first; i < topic->first + topic->partitions; i++) {
-        struct kafka_partition_info p = c->image.partitions[i];
-        if (p.elr) {
-            p.elr = 0;
-            p.partition_epoch++;
-            write_partition(c, env, i, &p);
-        }
-    }
-}
-
-void kafka_configure_topics(struct kafka_controller *c, struct sim_env *env)
-{
-    const uint32_t min_isr = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_MIN_ISR);
-    const bool unclean = sim_setting(env, KAFKA_CONTROLLER_UNCLEAN) != 0;
-    for (uint32_t i = 0; i < c->image.topic_count; i++) {
-        const struct kafka_topic before = c->image.topics[i];
-        struct kafka_topic topic = before;
-        topic.min_isr = topic.own_min_isr ? topic.min_isr : min_isr;
-        topic.unclean = topic.own_unclean ? topic.unclean : unclean;
-        if (topic.min_isr == before.min_isr && topic.unclean == before.unclean) {
-            continue;
-        }
-        write_topic(c, env, i, &topic);
-        if (topic.min_isr != before.min_isr &&
-            !kafka_has_bug(c->bugs, KAFKA_M64_ELR_SURVIVES_MIN_ISR)) {
-            forget_eligible(c, env, &topic);
-        }
-    }
-}
-
-/* ---- Topics -------------------------------------------------------------------------------- */
-
-/* The broker for a replica: round robin, starting with a different broker for each partition. */
-static int8_t broker_in_turn(kafka_set brokers, uint32_t turn)
-{
-    turn %= kafka_set_size(brokers);
-    while (turn-- > 0) {
-        brokers &= brokers - 1;
-    }
-    return (int8_t)__builtin_ctzll(brokers);
-}
-
-static void create_partition(struct kafka_controller *c, struct sim_env *env, uint32_t topic,
-                             uint32_t i, const struct kafka_topic_order *order, kafka_set brokers)
-{
-    const struct kafka_assignment *given = i < order->assigned ? &order->assignment[i] : NULL;
-    struct kafka_partition_info p = {.topic = topic, .last_known = -1};
-    p.replica_count = given ? given->count : order->replication_factor;
-    for (uint32_t r = 0; r < p.replica_count; r++) {
-        p.replicas[r] = given ? given->replicas[r] : broker_in_turn(brokers, i + r);
-    }
-    p.isr = kafka_partition_replicas(&p) & brokers;
-    p.leader = p.replicas[0];
-    write_partition(c, env, order->topic.first + i, &p);
-}
-
-static void create_topic(struct kafka_controller *c, struct sim_env *env,
-                         const struct kafka_topic_order *order)
-{
-    const kafka_set brokers = kafka_active_brokers(&c->image);
-    const uint32_t number = c->image.topic_count;
-    struct kafka_topic_order placed = *order;
-    placed.topic.first = c->image.partition_count;
-    write_topic(c, env, number, &placed.topic);
-    for (uint32_t i = 0; i < order->topic.partitions; i++) {
-        create_partition(c, env, number, i, &placed, brokers);
-    }
-}
-
-static bool exists(const struct kafka_controller *c, const char *name)
-{
-    for (uint32_t i = 0; i < c->image.topic_count; i++) {
-        if (strcmp(c->image.topics[i].name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Can it be created now? If not, the controller retries when more brokers register. */
-static bool has_brokers(const struct kafka_topic_order *order, kafka_set brokers)
-{
-    for (uint32_t i = 0; i < order->assigned; i++) {
-        for (uint32_t r = 0; r < order->assignment[i].count; r++) {
-            if (!(brokers & kafka_bit(order->assignment[i].replicas[r]))) {
-                return false;
-            }
-        }
-    }
-    return kafka_set_size(brokers) >= order->replication_factor;
-}
-
-/* Create an internal topic that a broker has requested. */
-static void create_own_topic(struct kafka_controller *c, struct sim_env *env, uint32_t which)
-{
-    const bool offsets = which == KAFKA_OFFSETS_TOPIC;
-    struct kafka_topic_order order = {
-        .replication_factor = (uint32_t)sim_setting(
-            env, offsets ? KAFKA_CONTROLLER_OFFSETS_REPLICATION : KAFKA_CONTROLLER_TXN_REPLICATION),
-        .topic = {.partitions =
-                      (uint32_t)sim_setting(env, offsets ? KAFKA_CONTROLLER_OFFSETS_PARTITIONS
-                                                         : KAFKA_CONTROLLER_TXN_PARTITIONS),
-                  .min_isr = (uint32_t)sim_setting(env, offsets ? KAFKA_CONTROLLER_MIN_ISR
-                                                                : KAFKA_CONTROLLER_TXN_MIN_ISR),
-                  .own_min_isr = !offsets,
-                  .unclean = sim_setting(env, KAFKA_CONTROLLER_UNCLEAN) != 0}};
-    (void)snprintf(order.topic.name, sizeof order.topic.name, "%s", kafka_own_topics[which]);
-    if ((c->wanted_topics >> which & 1) && !exists(c, order.topic.name) &&
-        has_brokers(&order, kafka_active_brokers(&c->image))) {
-        create_topic(c, env, &order);
-    }
-}
-
-void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event)
-{
-    struct kafka_in in = kafka_in(event->data, event->size_bytes);
-    const uint32_t which = (uint32_t)kafka_take32(&in);
-    if (which < KAFKA_OWN_TOPICS && !(c->wanted_topics >> which & 1)) {
-        c->wanted_topics |= 1u << which;
-        sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
-    }
-}
-
-void kafka_create_topics(struct kafka_controller *c, struct sim_env *env)
-{
-    const struct kafka_topic_defaults defaults = {
-        .partitions = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_PARTITIONS),
-        .replication_factor = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_REPLICATION),
-        .min_isr = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_MIN_ISR),
-        .unclean = sim_setting(env, KAFKA_CONTROLLER_UNCLEAN) != 0};
-    const char *text = sim_setting_text(env, KAFKA_CONTROLLER_TOPICS);
-    const char *error;
-    struct kafka_topic_order order;
-    while (kafka_topic_next(&text, &defaults, &order, &error)) {
-        if (!exists(c, order.topic.name) && has_brokers(&order, kafka_active_brokers(&c->image))) {
-            create_topic(c, env, &order);
-        }
-    }
-    if (error) {
-        sim_fail(env, "topics: %s", error);
-    }
-    for (uint32_t i = 0; i < KAFKA_OWN_TOPICS; i++) {
-        create_own_topic(c, env, i);
     }
 }

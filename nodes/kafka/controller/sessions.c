@@ -61,6 +61,7 @@ void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env)
 
 struct registration {
     uint32_t broker;
+    uint32_t rack;
     uint64_t incarnation;
     int64_t previous_epoch; /* Of its last incarnation, if it was shut down cleanly; else -1. */
 };
@@ -77,7 +78,8 @@ static enum kafka_error try_register(struct kafka_controller *c, struct sim_env 
         sim_monotonic_ns(env) - contact_ns < kafka_ms(env, KAFKA_CONTROLLER_SESSION)) {
         return KAFKA_DUPLICATE_BROKER_REGISTRATION; /* Its last incarnation may still be running. */
     }
-    const struct kafka_broker_info info = {.incarnation = r->incarnation, .fenced = true};
+    const struct kafka_broker_info info = {
+        .incarnation = r->incarnation, .rack = r->rack, .fenced = true};
     write_broker(c, env, r->broker, &info, true);
     if (old.epoch >= 0) {
         const bool lossy = r->previous_epoch != old.epoch;
@@ -96,6 +98,7 @@ void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
     r.broker = (uint32_t)kafka_take32(&in);
     r.incarnation = (uint64_t)kafka_take64(&in);
     r.previous_epoch = kafka_take64(&in);
+    r.rack = (uint32_t)kafka_take32(&in);
     if (in.bad || r.broker >= KAFKA_BROKERS_MAX) {
         return;
     }

@@ -1,6 +1,7 @@
 #include "nodes/kafka/kraft/metalog.h"
+#include "nodes/kafka/metadata/image.h"
 
-#define RECORD_MAX 320
+#define RECORD_MAX KAFKA_RECORD_BYTES
 
 void kafka_metalog_load(struct kafka_metalog *log, struct sim_env *env)
 {

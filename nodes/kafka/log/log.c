@@ -211,6 +211,7 @@ void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t of
 {
     sim_disk_truncate(env, log->file, 0);
     kafka_epochs_release(&log->epochs, env);
+    save_epochs(log, env);
     kafka_sequences_release(&log->producers, env);
     log->aborted_count = 0;
     log->start = log->hw = log->leo = offset;

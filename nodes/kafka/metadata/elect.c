@@ -1,5 +1,8 @@
 #include "nodes/kafka/metadata/elect.h"
 
+#include "nodes/kafka/common/bugs.h"
+#include "nodes/kafka/common/version.h"
+
 /* The new state of the partition. */
 struct plan {
     kafka_set isr;
@@ -75,14 +78,41 @@ static struct plan make_plan(const struct kafka_partition_info *p, const struct 
     return plan;
 }
 
+/* Complete a reassignment if the new replicas are in sync. True if it did. */
+static bool complete_reassignment(struct kafka_partition_info *p, struct kafka_elect *how)
+{
+    if (!(p->adding | p->removing)) {
+        return false;
+    }
+    const kafka_set staying = kafka_partition_replicas(p) & ~p->removing;
+    const bool needs_all = kafka_set_size(p->adding) < kafka_set_size(p->removing) ||
+                           kafka_has_rule(how->missing_rules, KAFKA_RULE_LENIENT_REASSIGNMENT);
+    if ((needs_all ? staying : p->adding) & ~how->target) {
+        return false;
+    }
+    p->replica_count = kafka_set_size(staying);
+    p->adding = p->removing = 0;
+    p->isr &= staying;
+    p->elr &= staying;
+    how->target &= staying;
+    how->min_isr = how->min_isr < p->replica_count ? how->min_isr : p->replica_count;
+    return true;
+}
+
 bool kafka_elect(struct kafka_partition_info *partition, const struct kafka_elect *how)
 {
-    const struct plan plan = make_plan(partition, how);
-    if (plan.isr == partition->isr && plan.elr == partition->elr &&
+    struct kafka_elect remaining = *how;
+    const uint32_t replica_count = partition->replica_count;
+    const bool completes = complete_reassignment(partition, &remaining);
+    const struct plan plan = make_plan(partition, &remaining);
+    if (!completes && plan.isr == partition->isr && plan.elr == partition->elr &&
         plan.leader == partition->leader && plan.last_known == partition->last_known) {
         return false;
     }
-    partition->leader_epoch += plan.leader != partition->leader;
+    partition->leader_epoch += plan.leader != partition->leader ||
+                               partition->replica_count < replica_count ||
+                               ((partition->isr & ~plan.isr) &&
+                                kafka_has_rule(how->missing_rules, KAFKA_RULE_SHRINK_KEEPS_EPOCH));
     partition->partition_epoch++;
     partition->isr = plan.isr;
     partition->elr = plan.elr;

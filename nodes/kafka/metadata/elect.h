@@ -17,8 +17,10 @@ struct kafka_elect {
     kafka_set live;   /* Brokers that may lead. */
     kafka_set lossy;  /* Restarted uncleanly: they may have lost the end of their logs. */
     enum kafka_election election;
-    uint32_t min_isr; /* Effective. */
-    bool elr;         /* eligible.leader.replicas.version=1 */
+    uint32_t min_isr;       /* Effective. */
+    bool elr;               /* eligible.leader.replicas.version=1 */
+    uint64_t missing_rules; /* enum kafka_rule: those that an older version lacks. */
+    uint64_t bugs;          /* enum kafka_controller_bug */
 };
 
 /* Change the partition, its epochs included; false if nothing had to be changed. */

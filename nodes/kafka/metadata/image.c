@@ -56,6 +56,7 @@ void kafka_record_broker(struct kafka_out *out, uint32_t broker,
     kafka_put64(out, registers ? -1 : info->epoch);
     kafka_put64(out, (int64_t)info->incarnation);
     kafka_put32(out, info->fenced | info->leaving << 1);
+    kafka_put32(out, (int32_t)info->rack);
 }
 
 void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic)
@@ -66,7 +67,11 @@ void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kaf
     kafka_put32(out, (int32_t)topic->first);
     kafka_put32(out, (int32_t)topic->partitions);
     kafka_put32(out, (int32_t)topic->min_isr);
-    kafka_put32(out, topic->unclean | topic->own_min_isr << 1 | topic->own_unclean << 2);
+    kafka_put32(out, topic->unclean);
+    kafka_put32(out, (int32_t)topic->own);
+    for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
+        kafka_put64(out, topic->configs[i]);
+    }
 }
 
 void kafka_record_partition(struct kafka_out *out, uint32_t number,
@@ -84,6 +89,8 @@ void kafka_record_partition(struct kafka_out *out, uint32_t number,
     kafka_put64(out, (int64_t)partition->elr);
     kafka_put32(out, partition->last_known);
     kafka_put32(out, partition->recovering);
+    kafka_put64(out, (int64_t)partition->adding);
+    kafka_put64(out, (int64_t)partition->removing);
 }
 
 /* ---- Replay -------------------------------------------------------------------------------- */
@@ -99,6 +106,7 @@ static bool apply_broker(struct kafka_image *image, int64_t offset, uint32_t bro
     const int32_t flags = kafka_take32(in);
     info.fenced = flags & 1;
     info.leaving = flags & 2;
+    info.rack = (uint32_t)kafka_take32(in);
     assert(broker < KAFKA_BROKERS_MAX);
     image->brokers[broker] = info;
     return registers;
@@ -118,10 +126,11 @@ static void apply_topic(struct kafka_image *image, struct sim_env *env, uint32_t
     topic->first = (uint32_t)kafka_take32(in);
     topic->partitions = (uint32_t)kafka_take32(in);
     topic->min_isr = (uint32_t)kafka_take32(in);
-    const int32_t flags = kafka_take32(in);
-    topic->unclean = flags & 1;
-    topic->own_min_isr = flags & 2;
-    topic->own_unclean = flags & 4;
+    topic->unclean = kafka_take32(in) != 0;
+    topic->own = (uint32_t)kafka_take32(in);
+    for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
+        topic->configs[i] = kafka_take64(in);
+    }
     image->topic_count = number >= image->topic_count ? number + 1 : image->topic_count;
 }
 
@@ -146,6 +155,8 @@ static void apply_partition(struct kafka_image *image, struct sim_env *env, uint
     p->elr = (kafka_set)kafka_take64(in);
     p->last_known = kafka_take32(in);
     p->recovering = kafka_take32(in) != 0;
+    p->adding = (kafka_set)kafka_take64(in);
+    p->removing = (kafka_set)kafka_take64(in);
     image->partition_count = number >= image->partition_count ? number + 1 : image->partition_count;
 }
 
@@ -202,6 +213,16 @@ uint32_t kafka_home_of(const struct kafka_topic *topic, int32_t hash)
 {
     const uint32_t size = hash == INT32_MIN ? 0 : (uint32_t)(hash < 0 ? -hash : hash);
     return topic->first + size % topic->partitions;
+}
+
+bool kafka_assign(struct kafka_assignment *assignment, int32_t broker)
+{
+    if (assignment->count == KAFKA_REPLICAS_MAX || (assignment->set & kafka_bit(broker))) {
+        return false;
+    }
+    assignment->replicas[assignment->count++] = (int8_t)broker;
+    assignment->set |= kafka_bit(broker);
+    return true;
 }
 
 kafka_set kafka_partition_replicas(const struct kafka_partition_info *partition)

@@ -12,7 +12,9 @@
 
 #define KAFKA_BROKERS_MAX 64
 #define KAFKA_REPLICAS_MAX 8
-#define KAFKA_TOPIC_NAME 250 /* With the closing NUL; Kafka's own limit. */
+#define KAFKA_PARTITIONS_MAX 30000
+#define KAFKA_UNLIMITED INT64_C(9000000000000) /* As milliseconds it fits into nanoseconds. */
+#define KAFKA_TOPIC_NAME 250                   /* With the closing NUL; Kafka's own limit. */
 /* Kafka's internal topics, created on demand. */
 enum kafka_own_topic { KAFKA_OFFSETS_TOPIC, KAFKA_TRANSACTIONS_TOPIC, KAFKA_OWN_TOPICS };
 extern const char *const kafka_own_topics[KAFKA_OWN_TOPICS];
@@ -32,19 +34,56 @@ static inline uint32_t kafka_set_size(kafka_set set)
 struct kafka_broker_info {
     int64_t epoch;        /* Offset of its registration in the metadata log; -1: not registered. */
     uint64_t incarnation; /* Random: distinguishes restarts of a broker. */
+    uint32_t rack;        /* broker.rack: its zone plus 1; 0: not set. */
     bool fenced;
     bool leaving; /* In controlled shutdown. */
+};
+
+/* topics.c has their names. */
+enum kafka_topic_config {
+    KAFKA_CONFIG_MIN_ISR,
+    KAFKA_CONFIG_UNCLEAN,
+    KAFKA_CONFIG_COMPACT,
+    KAFKA_CONFIG_RETENTION_MS,
+    KAFKA_CONFIG_RETENTION_BYTES,
+    KAFKA_CONFIG_SEGMENT_MS,
+    KAFKA_CONFIG_SEGMENT_BYTES,
+    KAFKA_CONFIG_DELETE_DELAY,
+    KAFKA_CONFIG_FLUSH_MESSAGES,
+    KAFKA_CONFIG_FLUSH_MS,
+    KAFKA_CONFIG_MESSAGE_BYTES,
+    KAFKA_TOPIC_CONFIGS
 };
 
 struct kafka_topic {
     char name[KAFKA_TOPIC_NAME];
     uint32_t first; /* Partitions are numbered over all topics; this one has first .. */
     uint32_t partitions;
-    uint32_t min_isr; /* min.insync.replicas */
-    bool unclean;     /* unclean.leader.election.enable */
-    bool own_min_isr; /* Set for this topic; else inherited from the cluster, */
-    bool own_unclean; /* whose settings may change. */
+    uint32_t min_isr; /* min.insync.replicas, its own or the cluster's. */
+    bool unclean;     /* The same of unclean.leader.election.enable. */
+    uint32_t own;     /* A bit for each config that is set for this topic. */
+    int64_t configs[KAFKA_TOPIC_CONFIGS];
 };
+
+static inline int64_t kafka_topic_get(const struct kafka_topic *topic, uint32_t config,
+                                      int64_t inherited)
+{
+    return topic->own >> config & 1 ? topic->configs[config] : inherited;
+}
+
+static inline void kafka_topic_set(struct kafka_topic *topic, uint32_t config, int64_t value)
+{
+    topic->own |= 1u << config;
+    topic->configs[config] = value;
+}
+
+struct kafka_assignment { /* The replicas of a partition. Empty if zeroed. */
+    uint32_t count;
+    int8_t replicas[KAFKA_REPLICAS_MAX];
+    kafka_set set;
+};
+/* Append a replica; false if the broker has one already, or if there is no room. */
+bool kafka_assign(struct kafka_assignment *assignment, int32_t broker);
 
 struct kafka_partition_info {
     uint32_t topic;
@@ -55,6 +94,8 @@ struct kafka_partition_info {
     int32_t partition_epoch;             /* and this with each change. */
     kafka_set isr;
     kafka_set elr;      /* Eligible leader replicas (KIP-966). */
+    kafka_set adding;   /* Replicas that a reassignment adds. */
+    kafka_set removing; /* Those that it removes; they come last in `replicas`. */
     int32_t last_known; /* The last leader, while there is none; -1. */
     bool recovering; /* Since an unclean election, until the leader confirms its ISR (KIP-704). */
 };
@@ -78,7 +119,7 @@ enum kafka_record {
     KAFKA_RECORD_PARTITION, /* Partition and PartitionChange: all of its new state. */
 };
 
-#define KAFKA_RECORD_BYTES 320 /* At most. */
+#define KAFKA_RECORD_BYTES 384 /* At most. */
 
 /* Make room for element `count` of an array; false without memory. */
 bool kafka_grow(struct sim_env *env, void *array, uint32_t *capacity, uint32_t count,

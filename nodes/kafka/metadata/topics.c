@@ -1,145 +1,241 @@
 #include "nodes/kafka/metadata/topics.h"
 
-#define WORD_MAX 512
+#include <stdio.h>
 
-/* The next word, cut at spaces; false at the end. */
-static bool take_word(const char **text, char word[WORD_MAX])
+#define BLANKS " \t\r\\\"'"
+#define ENDS ";\n"
+
+struct word {
+    const char *at;
+    size_t length;
+};
+
+static bool is(struct word word, const char *text)
 {
-    const char *at = *text + strspn(*text, " ;");
-    const size_t length = strcspn(at, " ;");
-    const size_t kept = length < WORD_MAX ? length : WORD_MAX - 1;
-    memcpy(word, at, kept);
-    word[kept] = 0;
-    *text = at + length;
-    return length > 0;
+    return strlen(text) == word.length && strncmp(word.at, text, word.length) == 0;
 }
 
-static uint32_t take_number(const char **at)
+/* Cut off the part before the first `separator`, and return it. */
+static struct word split(struct word *word, char separator)
 {
-    uint32_t number = 0;
-    while (**at >= '0' && **at <= '9' && number < 100000) {
-        number = 10 * number + (uint32_t)(*(*at)++ - '0');
+    const char *end = memchr(word->at, separator, word->length);
+    const struct word first = {word->at, end ? (size_t)(end - word->at) : word->length};
+    const size_t taken = first.length + (end != NULL);
+    *word = (struct word){word->at + taken, word->length - taken};
+    return first;
+}
+
+/* Empty at the end of a command. */
+static struct word take_word(const char **text)
+{
+    const char *at = *text + strspn(*text, BLANKS);
+    while (*at == '\n' && at > *text && at[-1] == '\\') {
+        at += 1 + strspn(at + 1, BLANKS);
     }
-    return number;
+    const struct word word = {at, strcspn(at, BLANKS ENDS)};
+    *text = at + word.length;
+    return word;
 }
 
-/* "1:2:3,2:3:1" */
-static bool read_assignment(const char *at, struct kafka_topic_order *order)
+/* A number from -1 up, capped at KAFKA_UNLIMITED; INT64_MIN if the word is none. */
+static int64_t number_of(struct word word)
 {
-    order->assigned = 0;
-    while (*at && order->assigned < KAFKA_ASSIGNED_MAX) {
-        struct kafka_assignment *a = &order->assignment[order->assigned++];
-        a->count = 0;
-        do {
-            at += *at == ':';
-            const uint32_t id = take_number(&at);
-            if (id == 0 || id > KAFKA_BROKERS_MAX || a->count == KAFKA_REPLICAS_MAX) {
-                return false;
-            }
-            a->replicas[a->count++] = (int8_t)(id - 1);
-        } while (*at == ':');
-        if (*at && *at++ != ',') {
+    int64_t number = 0;
+    if (word.length == 0 || strspn(word.at, "0123456789") < word.length) {
+        return is(word, "-1") ? -1 : INT64_MIN;
+    }
+    for (size_t i = 0; i < word.length && number < KAFKA_UNLIMITED; i++) {
+        number = 10 * number + (word.at[i] - '0');
+    }
+    return number < KAFKA_UNLIMITED ? number : KAFKA_UNLIMITED;
+}
+
+static void fail(struct kafka_topic_reader *reader, const char *expected, struct word found)
+{
+    (void)snprintf(reader->error, sizeof reader->error, "%s, found \"%.*s\"", expected,
+                   found.length < 50 ? (int)found.length : 50, found.at);
+}
+
+/* ---- Options ------------------------------------------------------------------------------- */
+
+bool kafka_assignment_next(const char **text, struct kafka_assignment *assignment)
+{
+    struct word ids = {*text, strcspn(*text, "," BLANKS ENDS)};
+    *text += ids.length + (ids.at[ids.length] == ',');
+    *assignment = (struct kafka_assignment){0};
+    while (ids.length > 0) {
+        const int64_t id = number_of(split(&ids, ':'));
+        if (id < 1 || id > KAFKA_BROKERS_MAX || !kafka_assign(assignment, (int32_t)id - 1)) {
             return false;
         }
     }
-    order->topic.partitions = order->assigned;
-    order->replication_factor = order->assignment[0].count;
-    return !*at && order->assigned > 0;
+    return assignment->count > 0;
+}
+
+static void read_assignment(struct kafka_topic_reader *reader, struct word value,
+                            struct kafka_topic_order *order)
+{
+    const char *at = order->assignment = value.at;
+    order->topic.partitions = 0;
+    do {
+        struct kafka_assignment assignment;
+        if (!kafka_assignment_next(&at, &assignment)) {
+            fail(reader,
+                 "INVALID_REPLICA_ASSIGNMENT: expected 1 to 8 different broker ids from 1 for each "
+                 "partition, such as 1:2:3,2:3:1",
+                 value);
+            return;
+        }
+        order->assigned |= assignment.set;
+        order->topic.partitions++;
+    } while (at < value.at + value.length);
+}
+
+static const struct config {
+    const char *name;
+    int64_t minimum;
+    const char *words[2]; /* For 0 and 1, instead of a number. */
+} configs[KAFKA_TOPIC_CONFIGS] = {
+    [KAFKA_CONFIG_MIN_ISR] = {"min.insync.replicas", 1, {0}},
+    [KAFKA_CONFIG_UNCLEAN] = {"unclean.leader.election.enable", 0, {"false", "true"}},
+    [KAFKA_CONFIG_COMPACT] = {"cleanup.policy", 0, {"delete", "compact"}},
+    [KAFKA_CONFIG_RETENTION_MS] = {"retention.ms", -1, {0}},
+    [KAFKA_CONFIG_RETENTION_BYTES] = {"retention.bytes", -1, {0}},
+    [KAFKA_CONFIG_SEGMENT_MS] = {"segment.ms", 1, {0}},
+    [KAFKA_CONFIG_SEGMENT_BYTES] = {"segment.bytes", 14, {0}},
+    [KAFKA_CONFIG_DELETE_DELAY] = {"file.delete.delay.ms", 0, {0}},
+    [KAFKA_CONFIG_FLUSH_MESSAGES] = {"flush.messages", 1, {0}},
+    [KAFKA_CONFIG_FLUSH_MS] = {"flush.ms", 0, {0}},
+    [KAFKA_CONFIG_MESSAGE_BYTES] = {"max.message.bytes", 0, {0}},
+};
+
+static int64_t value_of(const struct config *config, struct word value)
+{
+    if (!config->words[0]) {
+        return number_of(value);
+    }
+    if (is(value, "compact,delete") || is(value, "delete,compact")) {
+        value = (struct word){"delete", 6}; /* Nothing is compacted here. */
+    }
+    return is(value, config->words[0]) ? 0 : is(value, config->words[1]) ? 1 : INT64_MIN;
 }
 
 /* "min.insync.replicas=2" */
-static bool read_config(const char *config, struct kafka_topic_order *order)
+static void read_config(struct kafka_topic_reader *reader, struct word pair,
+                        struct kafka_topic_order *order)
 {
-    static const char min_isr[] = "min.insync.replicas=";
-    static const char unclean[] = "unclean.leader.election.enable=";
-    if (strncmp(config, min_isr, sizeof min_isr - 1) == 0) {
-        const char *at = config + sizeof min_isr - 1;
-        order->topic.min_isr = take_number(&at);
-        order->topic.own_min_isr = true;
-        return !*at && order->topic.min_isr > 0;
+    struct word value = pair;
+    const struct word key = split(&value, '=');
+    for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
+        if (is(key, configs[i].name)) {
+            kafka_topic_set(&order->topic, i, value_of(&configs[i], value));
+            if (order->topic.configs[i] < configs[i].minimum) {
+                fail(reader, "INVALID_CONFIG: expected a value that this config allows", pair);
+            }
+            return;
+        }
     }
-    if (strncmp(config, unclean, sizeof unclean - 1) == 0) {
-        const char *value = config + sizeof unclean - 1;
-        order->topic.unclean = strcmp(value, "true") == 0;
-        order->topic.own_unclean = true;
-        return order->topic.unclean || strcmp(value, "false") == 0;
+    if (reader->other_config) {
+        char name[100];
+        (void)snprintf(name, sizeof name, "%.*s", (int)key.length, key.at);
+        reader->other_config(reader->context, name);
     }
-    return false;
 }
 
-static bool read_option(const char *option, const char *value, struct kafka_topic_order *order,
-                        const char **error)
+static void read_name(struct kafka_topic_reader *reader, struct word name,
+                      struct kafka_topic_order *order)
 {
-    const char *at = value;
-    if (strcmp(option, "--partitions") == 0) {
-        order->topic.partitions = take_number(&at);
-        *error = *at || order->topic.partitions == 0 ? "--partitions wants a number above 0" : NULL;
-    } else if (strcmp(option, "--replication-factor") == 0) {
-        order->replication_factor = take_number(&at);
-        *error =
-            *at || order->replication_factor == 0 || order->replication_factor > KAFKA_REPLICAS_MAX
-                ? "INVALID_REPLICATION_FACTOR: --replication-factor wants a number from 1 to 8"
-                : NULL;
-    } else if (strcmp(option, "--replica-assignment") == 0) {
-        *error = read_assignment(value, order)
-                     ? NULL
-                     : "--replica-assignment wants broker ids, such as 1:2:3,2:3:1";
-    } else if (strcmp(option, "--config") == 0) {
-        *error = read_config(value, order) ? NULL
-                                           : "--config knows min.insync.replicas=N and "
-                                             "unclean.leader.election.enable=true|false";
-    } else {
-        *error = "a topic has --partitions, --replication-factor, --replica-assignment, --config";
+    static const char legal[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    if (name.length == 0 || name.length >= KAFKA_TOPIC_NAME || strncmp(name.at, "--", 2) == 0 ||
+        strspn(name.at, legal) < name.length) {
+        fail(reader,
+             "INVALID_TOPIC_EXCEPTION: expected a name of up to 249 letters, digits, '.', '_' and "
+             "'-'",
+             name);
+        return;
     }
-    return !*error;
+    memcpy(order->topic.name, name.at, name.length);
 }
 
-/* What may precede the first --topic. */
-static bool find_topic(const char **text, char word[WORD_MAX], const char **error)
+static uint32_t read_count(struct kafka_topic_reader *reader, struct word value, int64_t maximum,
+                           const char *expected)
 {
-    while (take_word(text, word)) {
-        if (strcmp(word, "--topic") == 0) {
-            return true;
-        }
-        if (strcmp(word, "--bootstrap-server") == 0) {
-            (void)take_word(text, word);
-        } else if (strcmp(word, "kafka-topics.sh") != 0 && strcmp(word, "--create") != 0) {
-            *error = "a topic begins with --topic NAME";
-            return false;
-        }
+    const int64_t count = number_of(value);
+    if (count < 1 || count > maximum) {
+        fail(reader, expected, value);
     }
-    return false;
+    return (uint32_t)count;
 }
 
-bool kafka_topic_next(const char **text, const struct kafka_topic_defaults *defaults,
-                      struct kafka_topic_order *order, const char **error)
+static bool names_topic(struct word option)
 {
-    char word[WORD_MAX];
-    char value[WORD_MAX];
-    *error = NULL;
-    *order = (struct kafka_topic_order){.replication_factor = defaults->replication_factor,
-                                        .topic = {.partitions = defaults->partitions,
-                                                  .min_isr = defaults->min_isr,
-                                                  .unclean = defaults->unclean}};
-    if (!find_topic(text, word, error)) {
-        return false;
-    }
-    if (!take_word(text, word) || word[0] == '-' || strlen(word) >= KAFKA_TOPIC_NAME) {
-        *error = "--topic wants a name of at most 249 characters";
-        return false;
-    }
-    memcpy(order->topic.name, word, strlen(word) + 1);
-    const char *next = *text;
-    while (take_word(&next, word) && strcmp(word, "--topic") != 0 &&
-           strcmp(word, "--create") != 0 && strcmp(word, "kafka-topics.sh") != 0) {
-        if (!take_word(&next, value)) {
-            *error = "an option lacks its value";
-            return false;
+    return is(option, "--topic") || is(option, "--entity-name");
+}
+
+static void read_option(struct kafka_topic_reader *reader, struct word option, struct word value,
+                        struct kafka_topic_order *order)
+{
+    if (names_topic(option)) {
+        read_name(reader, value, order);
+    } else if (is(option, "--partitions")) {
+        const uint32_t count = read_count(reader, value, KAFKA_PARTITIONS_MAX,
+                                          "INVALID_PARTITIONS: expected 1 to 30000 partitions");
+        order->topic.partitions = order->assignment ? order->topic.partitions : count;
+    } else if (is(option, "--replication-factor")) {
+        order->replication_factor =
+            read_count(reader, value, KAFKA_REPLICAS_MAX,
+                       "INVALID_REPLICATION_FACTOR: expected 1 to 8 replicas");
+    } else if (is(option, "--replica-assignment")) {
+        read_assignment(reader, value, order);
+    } else if (is(option, "--config")) {
+        read_config(reader, value, order);
+    } else if (is(option, "--add-config")) {
+        while (value.length > 0) {
+            read_config(reader, split(&value, ','), order);
         }
-        if (!read_option(word, value, order, error)) {
-            return false;
-        }
-        *text = next;
+    } else if (!is(option, "--bootstrap-server") && !is(option, "--zookeeper") &&
+               !(is(option, "--entity-type") && is(value, "topics"))) {
+        fail(reader,
+             "expected --topic, --partitions, --replication-factor, --replica-assignment or "
+             "--config",
+             option);
     }
-    return true;
+}
+
+/* ---- Commands ------------------------------------------------------------------------------ */
+
+/* "bin/kafka-topics.sh" */
+static bool is_tool(struct word word)
+{
+    struct word name = word;
+    while (word.length > 0) {
+        name = split(&word, '/');
+    }
+    name = split(&name, '.');
+    return is(name, "kafka-topics") || is(name, "kafka-configs");
+}
+
+bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_order *order)
+{
+    const char *command = reader->text += strspn(reader->text, BLANKS ENDS);
+    *order = (struct kafka_topic_order){0};
+    for (const char *next = command; !reader->error[0]; reader->text = next) {
+        struct word value = take_word(&next);
+        if (value.length == 0) {
+            break;
+        }
+        const struct word option = split(&value, '=');
+        if (order->topic.name[0] && (names_topic(option) || is_tool(option))) {
+            break;
+        }
+        if (is(option, "--alter")) {
+            order->alters = true;
+        } else if (!is_tool(option) && !is(option, "--create") && !is(option, "--if-not-exists")) {
+            read_option(reader, option, value.length ? value : take_word(&next), order);
+        }
+    }
+    if (*command && !order->topic.name[0] && !reader->error[0]) {
+        fail(reader, "expected --topic NAME", (struct word){command, strcspn(command, ENDS)});
+    }
+    return *command && !reader->error[0];
 }

@@ -1,37 +1,36 @@
-/* Topics in the syntax of Kafka's own tool; the first active controller creates them:
+/* Topics in the syntax of Kafka's own tools:
  *
  *     --topic orders --partitions 12 --replication-factor 3 --config min.insync.replicas=2
  *     --topic audit --replica-assignment 1:2:3,2:3:1
+ *     --alter --entity-type topics --entity-name audit --add-config retention.ms=60000
  *
- * Each --topic begins another topic. `kafka-topics.sh`, `--create` and `--bootstrap-server HOST`
- * may precede them, so that a command line can be pasted. */
+ * A semicolon, a newline or a second name begins another topic. The tool's name, --create and
+ * --bootstrap-server HOST are skipped, so that a command line can be pasted. */
 #ifndef NODES_KAFKA_METADATA_TOPICS_H
 #define NODES_KAFKA_METADATA_TOPICS_H
 
 #include "nodes/kafka/metadata/image.h"
 
-#define KAFKA_ASSIGNED_MAX 64 /* Partitions of a topic with --replica-assignment. */
-
 struct kafka_topic_order {
-    struct kafka_topic topic; /* Its name, partitions and settings. */
-    uint32_t replication_factor;
-    uint32_t assigned; /* Number of partitions with given replicas; else 0. */
-    struct kafka_assignment {
-        uint32_t count;
-        int8_t replicas[KAFKA_REPLICAS_MAX]; /* Places: id - 1. */
-    } assignment[KAFKA_ASSIGNED_MAX];
+    struct kafka_topic topic; /* Its name, own configs and partitions; 0 partitions: not given. */
+    uint32_t replication_factor; /* 0: not given. */
+    const char *assignment;      /* For kafka_assignment_next(); in the text. NULL: not given. */
+    kafka_set assigned;          /* All brokers that it names. */
+    bool alters;                 /* The topic must exist. */
 };
 
-struct kafka_topic_defaults {
-    uint32_t partitions;
-    uint32_t replication_factor;
-    uint32_t min_isr;
-    bool unclean;
+struct kafka_topic_reader { /* Start with {.text = ...}. */
+    const char *text;       /* The part that is not read yet. */
+    char error[200];        /* Empty if there was none. */
+    /* Called for each config that is not modelled; may be NULL. */
+    void (*other_config)(void *context, const char *key);
+    void *context;
 };
 
-/* Read the topic at `*text` and advance past it. False at the end, or after an error, with a
- * message in `*error`. */
-bool kafka_topic_next(const char **text, const struct kafka_topic_defaults *defaults,
-                      struct kafka_topic_order *order, const char **error);
+/* Read the next topic. False at the end, or after an error. */
+bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_order *order);
+/* Read the replicas of one partition, "1:2:3,", and advance past them. False if they are invalid.
+ */
+bool kafka_assignment_next(const char **text, struct kafka_assignment *assignment);
 
 #endif

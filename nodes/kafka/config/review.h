@@ -1,0 +1,20 @@
+/* What the files that review a scenario's Kafka settings share. */
+#ifndef NODES_KAFKA_CONFIG_REVIEW_H
+#define NODES_KAFKA_CONFIG_REVIEW_H
+
+#include "sim/plan/configuration.h"
+
+/* A setting by name; -1 if the kind has none such, as for a text or a group that is not set. */
+int64_t kafka_value(const struct sim_plan_node *node, const char *name);
+/* Does the fault change a setting of some member of the group? */
+bool kafka_changes(const struct sim_plan *plan, const struct sim_fault *fault, uint32_t group);
+void kafka_refuse(struct sim_review *review, const char *setting, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* Review the setting "topics" of a group of servers, and the values that faults give it. */
+void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
+/* Review the topics that a group of clients needs: its own, and Kafka's internal ones. */
+void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
+                                struct sim_review *review);
+
+#endif

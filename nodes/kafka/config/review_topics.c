@@ -1,0 +1,168 @@
+/* Topics that Kafka would refuse to create, and clients of topics that nothing creates. */
+#include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/config/keys.h"
+#include "nodes/kafka/config/review.h"
+#include "nodes/kafka/metadata/topics.h"
+
+struct cluster {
+    const struct sim_plan *plan;
+    const struct sim_plan_node *controller; /* It creates the topics; in ZooKeeper mode a broker. */
+    unsigned broker_count;
+};
+
+static struct cluster cluster_of(const struct sim_plan *plan, uint32_t brokers)
+{
+    const int64_t quorum = sim_group_node(plan, brokers)->settings[KAFKA_SET_CONTROLLERS].low;
+    return (struct cluster){plan, sim_group_node(plan, quorum < 0 ? brokers : (uint32_t)quorum),
+                            plan->groups[brokers].node_count};
+}
+
+/* The value of "topics": for step 0 the first one, for step i + 1 the one that fault i sets. */
+static const char *topics_at(const struct cluster *c, uint32_t step)
+{
+    int64_t text = kafka_value(c->controller, "topics");
+    if (step > 0) {
+        const struct sim_fault *f = &c->plan->faults[step - 1];
+        text =
+            kafka_changes(c->plan, f, c->controller->group) && f->index == KAFKA_CONTROLLER_TOPICS
+                ? f->value.low
+                : -1;
+    }
+    return text < 0 ? "" : c->plan->texts[text];
+}
+
+/* The first order that creates a topic, with the defaults filled in; false if there is none. */
+static bool find_creation(const struct cluster *c, const char *name,
+                          struct kafka_topic_order *order)
+{
+    for (uint32_t step = 0; step <= c->plan->fault_count; step++) {
+        struct kafka_topic_reader reader = {.text = topics_at(c, step)};
+        while (kafka_topic_next(&reader, order)) {
+            if (!order->alters && strcmp(order->topic.name, name) == 0) {
+                order->topic.partitions +=
+                    order->topic.partitions
+                        ? 0
+                        : (uint32_t)kafka_value(c->controller, "num.partitions");
+                return true;
+            }
+        }
+        if (reader.error[0]) {
+            return true; /* Unknown; that error is reported instead. */
+        }
+    }
+    return false;
+}
+
+static void review_replicas(const struct cluster *c, struct sim_review *review, const char *setting,
+                            const char *what, int64_t replicas)
+{
+    if (replicas > c->broker_count || replicas > KAFKA_REPLICAS_MAX) {
+        kafka_refuse(review, setting,
+                     "INVALID_REPLICATION_FACTOR: %.100s asks for %d replicas, and there are %u "
+                     "brokers (at most %d replicas here)",
+                     what, (int)replicas, c->broker_count, KAFKA_REPLICAS_MAX);
+    }
+}
+
+static void review_order(const struct cluster *c, const struct kafka_topic_order *order,
+                         struct sim_review *review)
+{
+    const char *name = order->topic.name;
+    struct kafka_topic_order first;
+    if (c->broker_count < KAFKA_BROKERS_MAX && order->assigned >> c->broker_count) {
+        kafka_refuse(review, "topics",
+                     "INVALID_REPLICA_ASSIGNMENT: %.100s names broker %d; the ids are 1 to %u",
+                     name, 64 - __builtin_clzll(order->assigned), c->broker_count);
+    } else if (!find_creation(c, name, &first)) {
+        kafka_refuse(review, "topics",
+                     "UNKNOWN_TOPIC_OR_PARTITION: %.100s is altered, but never created", name);
+    } else if (order->topic.partitions && order->topic.partitions != first.topic.partitions) {
+        kafka_refuse(
+            review, "topics",
+            "INVALID_PARTITIONS: %.100s has %u partitions, and their number cannot change here",
+            name, (unsigned)first.topic.partitions);
+    } else if (first.topic.partitions > KAFKA_PARTITIONS_MAX) {
+        kafka_refuse(review, "num.partitions", "INVALID_PARTITIONS: at most %d here",
+                     KAFKA_PARTITIONS_MAX);
+    } else if ((order->replication_factor &&
+                order->replication_factor != first.replication_factor) ||
+               (!order->alters && order->assigned && order->assigned != first.assigned)) {
+        kafka_refuse(review, "topics",
+                     "TOPIC_ALREADY_EXISTS: to change the replicas of %.100s, use --alter with "
+                     "--replica-assignment",
+                     name);
+    } else if (!order->assignment && !order->alters) {
+        review_replicas(c, review, "topics", name,
+                        order->replication_factor
+                            ? order->replication_factor
+                            : kafka_value(c->controller, "default.replication.factor"));
+    }
+}
+
+static void other_config(void *context, const char *key)
+{
+    struct sim_review *review = context;
+    review->other_key(review, "topics", key, kafka_topic_keys);
+}
+
+void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    struct cluster c = {0};
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        if (sim_group_node(plan, g)->kind == &kafka_broker_kind &&
+            cluster_of(plan, g).controller == sim_group_node(plan, group)) {
+            if (c.plan) {
+                kafka_refuse(review, "topics",
+                             "DUPLICATE_BROKER_REGISTRATION: two groups of brokers name these "
+                             "controllers; use one group, with \"zones\" or \"start\"");
+            }
+            c = cluster_of(plan, g);
+        }
+    }
+    if (c.broker_count > KAFKA_BROKERS_MAX) {
+        kafka_refuse(review, "topics", "a cluster has at most %d brokers here", KAFKA_BROKERS_MAX);
+    }
+    for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
+        struct kafka_topic_reader reader = {
+            .text = topics_at(&c, step), .other_config = other_config, .context = review};
+        struct kafka_topic_order order;
+        while (kafka_topic_next(&reader, &order)) {
+            review_order(&c, &order, review);
+        }
+        if (reader.error[0]) {
+            kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);
+        }
+    }
+}
+
+void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
+                                struct sim_review *review)
+{
+    static const char *const internal[][2] = {
+        {"group.id", "offsets.topic.replication.factor"},
+        {"transactional.id", "transaction.state.log.replication.factor"}};
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const int64_t brokers = kafka_value(node, "bootstrap.servers");
+    const int64_t topic = kafka_value(node, "topic");
+    struct kafka_topic_order order;
+    if (brokers < 0) {
+        return;
+    }
+    if (sim_group_node(plan, (uint32_t)brokers)->kind != &kafka_broker_kind) {
+        kafka_refuse(review, "bootstrap.servers", "expected a group of kind kafka_broker");
+        return;
+    }
+    const struct cluster c = cluster_of(plan, (uint32_t)brokers);
+    if (topic >= 0 && !find_creation(&c, plan->texts[topic], &order)) {
+        kafka_refuse(
+            review, "topic",
+            "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not create %.100s",
+            plan->texts[topic]);
+    }
+    for (size_t i = 0; i < sizeof internal / sizeof *internal; i++) {
+        if (kafka_value(node, internal[i][0]) >= 0) {
+            review_replicas(&c, review, internal[i][0], internal[i][1],
+                            kafka_value(c.controller, internal[i][1]));
+        }
+    }
+}

@@ -1,0 +1,213 @@
+/* The active controller makes the topics what the setting "topics" says: it creates the missing
+ * ones, and alters the others. Doing so again, as after a failover, changes nothing. */
+#include <stdio.h>
+
+#include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/controller/controller.h"
+#include "nodes/kafka/metadata/placement.h"
+#include "nodes/kafka/metadata/topics.h"
+
+static void write_topic(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                        const struct kafka_topic *topic)
+{
+    uint8_t bytes[KAFKA_RECORD_BYTES];
+    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_record_topic(&record, number, topic);
+    kafka_controller_write(c, env, &record);
+}
+
+/* ---- Configs ------------------------------------------------------------------------------- */
+
+static void inherit(struct kafka_topic *topic, const struct sim_env *env)
+{
+    const int64_t min_isr =
+        kafka_topic_get(topic, KAFKA_CONFIG_MIN_ISR, sim_setting(env, KAFKA_CONTROLLER_MIN_ISR));
+    topic->min_isr = min_isr < INT32_MAX ? (uint32_t)min_isr : INT32_MAX;
+    topic->unclean =
+        kafka_topic_get(topic, KAFKA_CONFIG_UNCLEAN, sim_setting(env, KAFKA_CONTROLLER_UNCLEAN));
+}
+
+/* After a change of min.insync.replicas, replicas that were eligible before may lack records
+ * acknowledged since. */
+static void forget_eligible(struct kafka_controller *c, struct sim_env *env,
+                            const struct kafka_topic *topic)
+{
+    for (uint32_t i = topic->first;
+         i < topic->first + topic->partitions && i < c->image.partition_count; i++) {
+        struct kafka_partition_info p = c->image.partitions[i];
+        if (p.elr) {
+            p.elr = 0;
+            p.partition_epoch++;
+            kafka_write_partition(c, env, i, &p);
+        }
+    }
+}
+
+/* Give a topic the own configs of `changes`, and the current defaults. */
+static void configure(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                      const struct kafka_topic *changes)
+{
+    const struct kafka_topic before = c->image.topics[number];
+    struct kafka_topic topic = before;
+    for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
+        if (changes->own >> i & 1) {
+            kafka_topic_set(&topic, i, changes->configs[i]);
+        }
+    }
+    inherit(&topic, env);
+    if (topic.min_isr != before.min_isr &&
+        !kafka_has_bug(c->bugs, KAFKA_M64_ELR_SURVIVES_MIN_ISR)) {
+        forget_eligible(c, env, &topic);
+    }
+    if (topic.min_isr != before.min_isr || topic.unclean != before.unclean ||
+        topic.own != before.own ||
+        memcmp(topic.configs, before.configs, sizeof topic.configs) != 0) {
+        write_topic(c, env, number, &topic);
+    }
+}
+
+static void inherit_all(struct kafka_controller *c, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < c->image.topic_count; i++) {
+        configure(c, env, i, &(struct kafka_topic){0});
+    }
+}
+
+/* ---- Topics -------------------------------------------------------------------------------- */
+
+/* The topic's number; topic_count if it does not exist. */
+static uint32_t find_topic(const struct kafka_image *image, const char *name)
+{
+    uint32_t i = 0;
+    while (i < image->topic_count && strcmp(image->topics[i].name, name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+/* The number of topics that have all their partitions. The last one lacks some if its controller
+ * failed while creating it. */
+static uint32_t complete_topics(const struct kafka_image *image)
+{
+    const struct kafka_topic *last =
+        image->topic_count ? &image->topics[image->topic_count - 1] : NULL;
+    return image->topic_count - (last && last->first + last->partitions > image->partition_count);
+}
+
+static void create_topic(struct kafka_controller *c, struct sim_env *env,
+                         const struct kafka_topic_order *order)
+{
+    const struct kafka_image *image = &c->image;
+    const kafka_set brokers = kafka_active_brokers(image);
+    const uint32_t number = find_topic(image, order->topic.name);
+    const uint32_t replicas = order->replication_factor
+                                  ? order->replication_factor
+                                  : (uint32_t)sim_setting(env, KAFKA_CONTROLLER_REPLICATION);
+    const char *given = order->assignment;
+    if (number != complete_topics(image) ||
+        (given ? (order->assigned & ~brokers) != 0 : kafka_set_size(brokers) < replicas)) {
+        return;
+    }
+    struct kafka_topic topic = order->topic;
+    topic.first =
+        number < image->topic_count ? image->topics[number].first : image->partition_count;
+    topic.partitions = topic.partitions ? topic.partitions
+                                        : (uint32_t)sim_setting(env, KAFKA_CONTROLLER_PARTITIONS);
+    inherit(&topic, env);
+    write_topic(c, env, number, &topic);
+    for (uint32_t i = 0; i < topic.partitions; i++) {
+        struct kafka_assignment a;
+        if (!given || !kafka_assignment_next(&given, &a)) {
+            a = kafka_place(image, i, replicas);
+        }
+        struct kafka_partition_info p = {.topic = number,
+                                         .replica_count = a.count,
+                                         .leader = a.replicas[0],
+                                         .isr = a.set,
+                                         .last_known = -1};
+        memcpy(p.replicas, a.replicas, sizeof p.replicas);
+        if (topic.first + i == image->partition_count) {
+            kafka_write_partition(c, env, topic.first + i, &p);
+        }
+    }
+}
+
+static void alter_topic(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                        const struct kafka_topic_order *order)
+{
+    const uint32_t first = c->image.topics[number].first;
+    const uint32_t count = c->image.topics[number].partitions;
+    /* The assignment that a topic was created with must not undo later moves. */
+    const char *given = order->alters ? order->assignment : NULL;
+    struct kafka_assignment target;
+    configure(c, env, number, &order->topic);
+    for (uint32_t i = 0; given && i < count && kafka_assignment_next(&given, &target); i++) {
+        kafka_move_partition(c, env, first + i, &target);
+    }
+}
+
+static void apply_orders(struct kafka_controller *c, struct sim_env *env, const char *text)
+{
+    struct kafka_topic_reader reader = {.text = text};
+    struct kafka_topic_order order;
+    while (kafka_topic_next(&reader, &order)) {
+        const uint32_t number = find_topic(&c->image, order.topic.name);
+        if (number < complete_topics(&c->image)) {
+            alter_topic(c, env, number, &order);
+        } else if (!order.alters) {
+            create_topic(c, env, &order);
+        }
+    }
+    if (reader.error[0]) {
+        sim_fail(env, "topics: %s", reader.error);
+    }
+}
+
+void kafka_configure_topics(struct kafka_controller *c, struct sim_env *env)
+{
+    inherit_all(c, env);
+    if (c->image.topic_count > 0) { /* Else they wait for the brokers to register. */
+        kafka_create_topics(c, env);
+    }
+}
+
+/* Create an internal topic that a broker has requested. */
+static void create_own_topic(struct kafka_controller *c, struct sim_env *env, uint32_t which)
+{
+    const bool offsets = which == KAFKA_OFFSETS_TOPIC;
+    struct kafka_topic_order order = {
+        .replication_factor = (uint32_t)sim_setting(
+            env, offsets ? KAFKA_CONTROLLER_OFFSETS_REPLICATION : KAFKA_CONTROLLER_TXN_REPLICATION),
+        .topic = {.partitions =
+                      (uint32_t)sim_setting(env, offsets ? KAFKA_CONTROLLER_OFFSETS_PARTITIONS
+                                                         : KAFKA_CONTROLLER_TXN_PARTITIONS)}};
+    kafka_topic_set(&order.topic, KAFKA_CONFIG_COMPACT, true);
+    if (!offsets) {
+        kafka_topic_set(&order.topic, KAFKA_CONFIG_MIN_ISR,
+                        sim_setting(env, KAFKA_CONTROLLER_TXN_MIN_ISR));
+        kafka_topic_set(&order.topic, KAFKA_CONFIG_UNCLEAN, false);
+    }
+    (void)snprintf(order.topic.name, sizeof order.topic.name, "%s", kafka_own_topics[which]);
+    if (c->wanted_topics >> which & 1) {
+        create_topic(c, env, &order);
+    }
+}
+
+void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const uint32_t which = (uint32_t)kafka_take32(&in);
+    if (which < KAFKA_OWN_TOPICS && !(c->wanted_topics >> which & 1)) {
+        c->wanted_topics |= 1u << which;
+        sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+    }
+}
+
+void kafka_create_topics(struct kafka_controller *c, struct sim_env *env)
+{
+    apply_orders(c, env, sim_setting_text(env, KAFKA_CONTROLLER_TOPICS));
+    for (uint32_t i = 0; i < KAFKA_OWN_TOPICS; i++) {
+        create_own_topic(c, env, i);
+    }
+}
