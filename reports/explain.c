@@ -305,8 +305,8 @@ enum sim_status explain_causes(struct explain *e, const struct explain_line **li
     }
     free(e->lines);
     e->line_count = 0;
-    e->lines = malloc(e->count * sizeof *e->lines);
-    if (!e->lines || !join_messages(e)) {
+    e->lines = NULL;
+    if (!join_messages(e)) {
         return SIM_ENOMEM;
     }
     const size_t origin = find_origin(e);
@@ -315,10 +315,41 @@ enum sim_status explain_causes(struct explain *e, const struct explain_line **li
     if (!explain_choose_facts(e)) {
         return SIM_ENOMEM;
     }
+    size_t line_count_max = 1;
+    for (size_t i = 0; i < e->count; i++) {
+        line_count_max += explain_starts_line(e, i);
+    }
+    e->lines = malloc(line_count_max * sizeof *e->lines);
+    if (!e->lines) {
+        return SIM_ENOMEM;
+    }
     tell_all(e);
     *lines = e->lines;
     *count = e->line_count;
     return SIM_OK;
+}
+
+size_t explain_deliveries(const struct explain *e, const struct explain_line *line,
+                          uint64_t *events, size_t capacity)
+{
+    const size_t effect = (size_t)line->event - 1;
+    const uint32_t kind = e->records[effect].record.kind;
+    const bool handles = kind == SIM_REC_FACT || kind == SIM_REC_TELL || kind == SIM_REC_RETURN ||
+                         kind == SIM_REC_VIOLATION;
+    const size_t trigger = handles ? e->records[effect].trigger : EXPLAIN_NONE;
+    size_t count = 0;
+    for (size_t at = trigger; at != EXPLAIN_NONE && count < capacity;
+         at = e->records[at].previous) {
+        const struct explain_record *r = &e->records[at];
+        if (r->record.kind == SIM_REC_FACT) {
+            break;
+        }
+        if (r->record.kind == SIM_REC_DELIVER &&
+            (at == trigger || (r->changes && explain_gathers(e, effect, at)))) {
+            events[count++] = r->record.sequence;
+        }
+    }
+    return count;
 }
 
 bool explain_cause_before(const struct explain *e, uint64_t time_ns, struct explain_line *line)

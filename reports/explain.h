@@ -45,6 +45,11 @@ struct explain_line {
 SIM_NODISCARD enum sim_status explain_causes(struct explain *explain,
                                              const struct explain_line **lines, size_t *count);
 
+/* Write the sequence numbers of the deliveries that caused one of these lines, the latest first.
+ * Returns their number, at most `capacity`. */
+size_t explain_deliveries(const struct explain *explain, const struct explain_line *line,
+                          uint64_t *events, size_t capacity);
+
 /* Describe the last cause from `from_ns` to before `to_ns`, or else the last event of any kind.
  * False if there was none. Only after explain_causes() returned SIM_OK. */
 SIM_NODISCARD bool explain_between(const struct explain *explain, uint64_t from_ns, uint64_t to_ns,

@@ -145,6 +145,7 @@ sim_sources = files(
   'world/clock.c',
   'world/guard.c',
   'world/host.c',
+  'world/inspect.c',
   'world/leadership.c',
   'world/metrics.c',
   'world/node.c',

@@ -439,6 +439,7 @@ struct sim_node_kind {
     /* Of a kind that models a real product (sim/plan/configuration.h); else NULL. */
     const struct sim_configuration *configuration;
     bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
+    const struct sim_drawing *drawing; /* How the page draws it: sim/drawing.h. May be NULL. */
 };
 
 #endif

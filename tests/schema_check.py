@@ -21,7 +21,7 @@ except ImportError:
 # What a schema cannot express: names that refer to something elsewhere, and figures that depend on
 # each other.
 ONLY_THE_PROGRAM_KNOWS = re.compile(
-    r"there is no (node|group|zone|region|administrator|fact|command|setting)"
+    r"there is no (node|group|zone|region|administrator|fact|choice|command|setting)"
     r"|missing: there are \d"
     r"|(need|needs) \"(regions|zones)\""
     r"|the range is reversed"

@@ -42,6 +42,7 @@ nodes_sources += files(
 nodes_sources += files(
   'broker/broker.c',
   'broker/client.c',
+  'broker/drawing.c',
   'broker/fetcher.c',
   'broker/insync.c',
   'broker/lifecycle.c',

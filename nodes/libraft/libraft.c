@@ -1,11 +1,17 @@
 /* The node kind: its table, its boot, and the library call for each event. */
 #include "nodes/libraft/storage.h"
+#include "sim/drawing.h"
 
 static const char *const timer_names[] = {"tick", NULL};
 
 static const char *const message_names[] = {
     "append_entries",   "append_entries_result", "request_vote", "request_vote_result",
     "install_snapshot", "timeout_now",           NULL,
+};
+
+static const struct sim_drawing drawing = {
+    .election = (const char *const[]){"request_vote", "timeout_now", NULL},
+    .periodic = (const char *const[]){"append_entries", NULL},
 };
 
 enum command { TRANSFER_LEADERSHIP };
@@ -288,5 +294,6 @@ const struct sim_node_kind libraft_kind = {
     .consensus = &libraft_consensus,
     .replica = &libraft_replica,
     .streams = true,
+    .drawing = &drawing,
     .objects = KV_OBJECTS,
 };

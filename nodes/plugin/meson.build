@@ -29,7 +29,7 @@ plugin_libs = [plugin_kv_lib, plugin_foreign_lib]
 install_headers('../../sim/base/banned.h', '../../sim/base/base.h', subdir: 'fallacy/sim/base')
 install_headers('../../sim/check/checker.h', subdir: 'fallacy/sim/check')
 install_headers('../../sim/client/history.h', subdir: 'fallacy/sim/client')
-install_headers('../../sim/node.h', '../../sim/operation.h', subdir: 'fallacy/sim')
+install_headers('../../sim/drawing.h', '../../sim/node.h', '../../sim/operation.h', subdir: 'fallacy/sim')
 install_headers('../kv/kv.h', '../kv/table.h', subdir: 'fallacy/nodes/kv')
 install_headers('foreign.h', 'plugin.h', subdir: 'fallacy/nodes/plugin')
 pkgconfig = import('pkgconfig')

@@ -5,6 +5,7 @@
 #include "nodes/raft/membership.h"
 #include "nodes/raft/message.h"
 #include "nodes/raft/step.h"
+#include "sim/drawing.h"
 
 /* ---- The kind's table --------------------------------------------------------------------- */
 
@@ -151,6 +152,19 @@ static bool compacts(const void *state)
 static const struct sim_replica replica = {
     .count = item_count, .item = item_at, .halted = has_halted, .compacts = compacts};
 
+static const struct sim_operation *operation_at(const void *state, uint64_t index)
+{
+    const struct sim_operation *operation = &raft_entry_at(state, index)->operation;
+    return operation->function < SIM_FUNCTION_COUNT ? operation : NULL;
+}
+
+static const struct sim_drawing drawing = {
+    .election = (const char *const[]){"pre_vote", "request_vote", "timeout_now", NULL},
+    .keep_alive = (const char *const[]){"heartbeat", NULL},
+    .periodic = (const char *const[]){"append_entries", NULL},
+    .operation = operation_at,
+};
+
 const struct sim_node_kind raft_kind = {
     .name = "raft",
     .summary = "A key-value store replicated by Raft (Ongaro and Ousterhout 2014).",
@@ -168,5 +182,6 @@ const struct sim_node_kind raft_kind = {
     .consensus = &consensus,
     .replica = &replica,
     .streams = true,
+    .drawing = &drawing,
     .objects = KV_OBJECTS,
 };

@@ -8,6 +8,7 @@
 #include "scenarios/commands/inevitable_report.h"
 #include "scenarios/commands/interrupt.h"
 #include "scenarios/commands/options.h"
+#include "scenarios/commands/outcome.h"
 #include "scenarios/commands/recorded.h"
 #include "scenarios/commands/result_json.h"
 #include "scenarios/commands/runner.h"
@@ -15,9 +16,7 @@
 #include "scenarios/commands/story.h"
 
 #define LINES_SHOWN 25
-#define BRANCHES 40
 #define BRANCHES_MAX 100000
-#define MARGIN_NS SIM_S
 
 struct explain_request {
     const char *file;
@@ -92,7 +91,7 @@ static bool measure(const struct explain_request *request, const struct scenario
                                          .seed = seed,
                                          .check = check,
                                          .violated_ns = state->at_ns,
-                                         .margin_ns = MARGIN_NS,
+                                         .margin_ns = INEVITABLE_MARGIN_NS,
                                          .branches = (uint32_t)request->branches};
     if (!inevitable_measure(found, runner, asked)) {
         fprintf(stderr, "fallacy: out of memory for other futures of the run\n");
@@ -118,30 +117,6 @@ static const char *name_violated(const struct sim_world *world, const char *expl
         }
     }
     return names;
-}
-
-/* The check that a scenario demonstrates: the only one that it expects to fail or, among several,
- * the one that its title begins with, as `fallacy shrink` writes it. NULL if there is none. */
-static const struct sim_plan_check *subject_of(const struct scenario *scenario)
-{
-    const struct sim_plan *plan = &scenario->plan;
-    const struct sim_plan_check *subject = NULL;
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        if (c->expected != SIM_VIOLATED && c->expected != SIM_STUCK) {
-            continue;
-        }
-        const struct sim_check_name name = sim_check_name(plan, c->group, c->check);
-        const size_t length = strlen(name.text);
-        if (scenario->title && strncmp(scenario->title, name.text, length) == 0 &&
-            scenario->title[length] == ':') {
-            return c;
-        }
-        subject = c;
-        count++;
-    }
-    return count == 1 ? subject : NULL;
 }
 
 static void say_nothing_to_explain(const struct explain_request *request,
@@ -263,7 +238,7 @@ static int explain_run(const struct explain_request *request, const struct scena
                        uint64_t seed, const struct reading_run *recorded)
 {
     const struct sim_plan *plan = &scenario->plan;
-    const struct sim_plan_check *subject = subject_of(scenario);
+    const struct sim_plan_check *subject = outcome_subject(scenario);
     if (!options_check("explain", plan, request->check)) {
         return EXIT_INPUT;
     }
@@ -305,7 +280,7 @@ static int explain_scenario(const struct explain_request *request)
 
 int command_explain(int argc, char **argv)
 {
-    struct explain_request request = {.check = "all", .branches = BRANCHES};
+    struct explain_request request = {.check = "all", .branches = INEVITABLE_BRANCHES};
     const struct option_row options[] = {
         {"seed", OPTION_U64, &request.seed, &request.seed_given},
         {"set", OPTION_LIST, &request.sets, NULL},

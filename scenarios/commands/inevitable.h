@@ -11,6 +11,8 @@
 
 #define INEVITABLE_CERTAIN_PPM 950000 /* "Nearly certain". */
 #define INEVITABLE_POINTS_MAX 64
+#define INEVITABLE_BRANCHES 40 /* The defaults of a request. */
+#define INEVITABLE_MARGIN_NS SIM_S
 
 struct inevitable_request {
     const struct sim_plan *plan;

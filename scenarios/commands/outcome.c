@@ -57,3 +57,25 @@ bool outcome_same_crash(const char *a, const char *b)
         }
     }
 }
+
+const struct sim_plan_check *outcome_subject(const struct scenario *scenario)
+{
+    const struct sim_plan *plan = &scenario->plan;
+    const struct sim_plan_check *subject = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        if (c->expected != SIM_VIOLATED && c->expected != SIM_STUCK) {
+            continue;
+        }
+        const struct sim_check_name name = sim_check_name(plan, c->group, c->check);
+        const size_t length = strlen(name.text);
+        if (scenario->title && strncmp(scenario->title, name.text, length) == 0 &&
+            scenario->title[length] == ':') {
+            return c;
+        }
+        subject = c;
+        count++;
+    }
+    return count == 1 ? subject : NULL;
+}

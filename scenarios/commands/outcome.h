@@ -21,4 +21,8 @@ const char *outcome_crash_words(const char *detail);
  * except those after a colon, which are source lines. */
 bool outcome_same_crash(const char *a, const char *b);
 
+/* The check that a scenario demonstrates: the only one that it expects to fail or, among several,
+ * the one that its title begins with, as `fallacy shrink` writes it. NULL if there is none. */
+const struct sim_plan_check *outcome_subject(const struct scenario *scenario);
+
 #endif

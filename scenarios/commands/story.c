@@ -87,6 +87,8 @@ static bool tell_fault(struct story *story, const struct sim_record *r, char *wo
         const struct sim_fault *f = &faults[r->a];
         (void)snprintf(words, size, "%s is to have %" PRId64 " members",
                        story->plan->groups[f->targets.selectors[0].index].name, f->amount);
+    } else if (r->detail == SIM_FAULT_RESEED) {
+        (void)snprintf(words, size, "the run continues with other random numbers");
     } else if (r->detail == SIM_FAULT_HEAL) {
         (void)snprintf(words, size, "every fault is undone");
     } else {

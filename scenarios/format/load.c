@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 static char *copy_text(const char *text)
 {
@@ -114,6 +113,7 @@ static void load_root(struct load *l, const cJSON *tree)
     load_people(l, &root);
     load_sizes(l, &root);
     load_matrix(l, &root);
+    load_steps(l, &root);
     load_plugins(l, &root);
     load_topology(l, &root);
     load_nodes(l, &root);
@@ -152,7 +152,7 @@ static enum sim_status load_tree(struct load *l)
     if (!l->out_of_memory) {
         load_root(l, tree);
     }
-    cJSON_Delete(tree);
+    l->scenario->tree = tree;
     if (l->out_of_memory) {
         return SIM_ENOMEM;
     }
@@ -205,7 +205,7 @@ static const char no_memory[] = "out of memory";
 
 char *load_read_file(const char *file, size_t *size_bytes, const char **why)
 {
-    FILE *stream = strcmp(file, "-") == 0 ? fdopen(dup(STDIN_FILENO), "rb") : fopen(file, "rb");
+    FILE *stream = strcmp(file, "-") == 0 ? stdin : fopen(file, "rb");
     if (!stream) {
         *why = strerror(errno);
         return NULL;
@@ -218,7 +218,9 @@ char *load_read_file(const char *file, size_t *size_bytes, const char **why)
         free(text);
         text = NULL;
     }
-    fclose(stream);
+    if (stream != stdin) {
+        fclose(stream);
+    }
     return text;
 }
 
@@ -250,6 +252,7 @@ void scenario_release(struct scenario *scenario)
     }
     free(scenario->file);
     free(scenario->text);
+    cJSON_Delete(scenario->tree);
     free(scenario->title);
     free(scenario->why);
     free(scenario->lesson);

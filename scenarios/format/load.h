@@ -11,7 +11,7 @@
  *     load_knobs.c     links, hosts, disks, clocks        load_topology.c zones, link rules
  *     load_action.c    what a fault does, by its rows     distribution.c  distributions
  *     load_cut.c       cut and changed links
- *     load_matrix.c    what a lab varies
+ *     load_matrix.c    what a lab varies                  load_steps.c    a lesson
  *     load_plugins.c   shared libraries that it names
  *     load_product.c   settings of kinds that model a real product
  */
@@ -66,6 +66,7 @@ enum load_object {
     LOAD_ADVERSARY,
     LOAD_SWARM,
     LOAD_FATE,
+    LOAD_LESSON_STEP,
     LOAD_DISTRIBUTION,
     LOAD_LOGNORMAL,
     LOAD_PARETO,
@@ -296,6 +297,7 @@ void load_matrix(struct load *l, const struct json_at *root);
 void load_over_seeds(struct load *l,
                      const struct json_at *root); /* load_over_seeds.c; after checks. */
 
+void load_steps(struct load *l, const struct json_at *root);
 void load_swarm(struct load *l, const struct json_at *root);
 void load_fates(struct load *l, const struct json_at *root);
 void load_checks(struct load *l, const struct json_at *root);

@@ -319,7 +319,7 @@ static bool load_by_rows(struct load *l, const struct json_at *at, struct sim_fa
 {
     const struct sim_knob *arguments = sim_fault_arguments(fault->kind);
     if (sim_fault_infos[fault->kind].flags & SIM_FAULT_OF_NOTHING) {
-        return load_true(l, at);
+        return arguments->name ? load_row(l, at->parent, arguments, fault) : load_true(l, at);
     }
     if (arguments->type == SIM_KNOB_END) {
         return load_selection(l, at, LOAD_SERVERS, &fault->targets);
@@ -343,18 +343,25 @@ static bool load_by_rows(struct load *l, const struct json_at *at, struct sim_fa
 
 /* ---- The list of actions -------------------------------------------------------------------- */
 
+static const char *definition_of(uint32_t kind)
+{
+    const struct sim_knob *arguments = sim_fault_arguments(kind);
+    if (sim_fault_infos[kind].flags & SIM_FAULT_OF_NOTHING) {
+        return arguments->name ? arguments->definition : "true";
+    }
+    return arguments->type == SIM_KNOB_END ? "selection" : NULL;
+}
+
 bool load_action_at(uint32_t i, struct load_action *action)
 {
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         const struct sim_fault_info *info = &sim_fault_infos[kind];
         const bool follows = kind > 0 && load_variant(kind - 1, 1); /* Under the same key. */
         if (!(info->flags & SIM_FAULT_BY_HAND) && !follows && i-- == 0) {
-            const char *value = info->flags & SIM_FAULT_OF_NOTHING ? "true" : "selection";
-            const bool object = sim_fault_arguments(kind)->type != SIM_KNOB_END;
             *action = (struct load_action){
                 .key = load_fault_key(kind),
                 .load = load_by_rows,
-                .definition = object ? NULL : value,
+                .definition = definition_of(kind),
                 .summary = info->summary,
                 .kind = kind,
             };

@@ -11,6 +11,7 @@
     {                                                                                              \
         .type = SIM_KNOB_OTHER, .name = key, .definition = value, .summary = text                  \
     }
+#define KEY_WITH(key, other, value, text) {.type = SIM_KNOB_OTHER, .name = key, .needs = other, .definition = value, .summary = text}
 #define NEED(key, value, text)                                                                     \
     {                                                                                              \
         .type = SIM_KNOB_OTHER, .flags = SIM_KNOB_REQUIRED, .name = key, .definition = value,      \
@@ -45,6 +46,7 @@ static const struct sim_knob scenario_keys[] = {
     NEED("title", "sentence", "What this shows, in a sentence."),
     NEED("why", "sentence", "Why it matters."),
     KEY("lesson", "text", "What to learn from it, and what to try next."),
+    KEY("steps", "lesson_step*", "A lesson that the page presents step by step."),
     KEY("source", "text", "Where the figures or the incident come from."),
     KEY("answer", "text",
         "The answer to the title's question, the first line of a run's output. {NAME} is filled in "
@@ -188,6 +190,24 @@ static const struct sim_knob fate_keys[] = {
     KEY("deliver", "true", "Must be true."),
     END};
 
+static const struct sim_knob lesson_step_keys[] = {
+    KEY_WITH("predict", "choices", "text", "A question. The run is hidden from \"at\" on until it is answered."),
+    KEY("run", "text", "What to watch while the run plays."),
+    KEY_WITH("see", "at", "text", "What to notice at the moment \"at\"."),
+    KEY_WITH("change", "set", "text", "Introduces the change \"set\"; the page compares both runs."),
+    KEY_WITH("task", "solution", "text", "What to achieve; it is solved when \"expect\" is met."),
+    KEY("at", "duration", "The moment to show."),
+    KEY("for", "duration", "How much time to show from there."),
+    KEY_WITH("choices", "correct", "text+", "predict: the answers."),
+    COUNT("correct", 1, JSON_MEMBERS_MAX, 0, "predict: the number of the right answer, from 1."),
+    KEY("because", "text", "The explanation, shown afterwards."),
+    KEY_WITH("set", "change", "pairs", "change: paths and their values, as for --set."),
+    KEY("expect", "pairs", "Verdicts and bounds that the run of this step meets."),
+    KEY_WITH("knobs", "task", "matrix", "task: the paths that the reader may change, each with its values."),
+    COUNT("faults", 0, SIM_FAULTS_MAX, 0, "task: how many faults the reader may add."),
+    KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
+    END};
+
 static const struct sim_knob distribution_keys[] = {
     KEY("constant", "quantity", "Always this value."),
     KEY("uniform", "quantity_range", "All values of a range are equally likely: \"1ms..10ms\"."),
@@ -258,6 +278,8 @@ const struct load_object_info load_objects[LOAD_OBJECT_COUNT] = {
                    "What happens to one message: one of drop, delay, duplicate, corrupt, deliver.",
                    .keys = fate_keys,
                    .one_of = LIST("drop", "delay", "duplicate", "corrupt", "deliver")},
+    [LOAD_LESSON_STEP] = {"lesson_step", "One step of a lesson.", .keys = lesson_step_keys,
+                          .one_of = LIST("predict", "run", "see", "change", "task")},
     [LOAD_DISTRIBUTION] = {"distribution", "One kind of distribution, and perhaps a cap.",
                            .keys = distribution_keys,
                            .one_of = LIST("constant", "uniform", "exponential", "lognormal",

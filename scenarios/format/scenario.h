@@ -27,8 +27,9 @@ struct scenario_axis {
 #define SCENARIO_CELLS_MAX 1000 /* Of all combinations of values. */
 
 struct scenario {
-    char *file; /* As given; "(recording)" for a text out of a recording. */
-    char *text; /* The JSON text, NUL-terminated, as it was read (before `--set`). */
+    char *file;         /* As given; "(recording)" for a text out of a recording. */
+    char *text;         /* The JSON text, NUL-terminated, as it was read (before `--set`). */
+    struct cJSON *tree; /* The parsed text, after `--set`. */
     char *title;
     char *why;
     char *lesson; /* NULL if absent, like the next. */

@@ -29,4 +29,8 @@ SIM_NODISCARD char *scenario_write(const struct sim_plan *plan, const struct sce
 void scenario_write_values(const struct sim_plan *plan, const struct sim_fault *fault, char *text,
                            size_t size_bytes);
 
+/* The value of a setting as `--set` takes it: "true", "150ms..300ms". Empty if it is not set. */
+void scenario_write_setting(const struct sim_plan *plan, const struct sim_setting *setting,
+                            struct sim_value value, char *text, size_t size_bytes);
+
 #endif

@@ -143,7 +143,11 @@ static void write_by_rows(struct write *w, cJSON *object, const struct sim_fault
     const struct sim_knob *arguments = sim_fault_arguments(f->kind);
     const char *key = load_fault_key(f->kind);
     if (sim_fault_infos[f->kind].flags & SIM_FAULT_OF_NOTHING) {
-        write_bool(object, key, true);
+        if (arguments->name) {
+            write_knob(object, arguments, f);
+        } else {
+            write_bool(object, key, true);
+        }
         return;
     }
     if (arguments->type == SIM_KNOB_END) {

@@ -59,6 +59,20 @@ static bool differs_elsewhere(const struct sim_plan *plan, const struct sim_plan
     return false;
 }
 
+void scenario_write_setting(const struct sim_plan *plan, const struct sim_setting *setting,
+                            struct sim_value value, char *text, size_t size_bytes)
+{
+    cJSON *object = cJSON_CreateObject();
+    if (value.low >= 0 || setting->type == SIM_SETTING_COUNT) {
+        write_setting(&(struct write){.plan = plan}, object, setting, value);
+    }
+    const cJSON *member = cJSON_GetArrayItem(object, 0);
+    char *json = cJSON_PrintUnformatted(member);
+    (void)snprintf(text, size_bytes, "%s", cJSON_IsString(member) ? member->valuestring : json ? json : "");
+    cJSON_free(json);
+    cJSON_Delete(object);
+}
+
 static void write_config(const struct write *w, cJSON *object, const struct sim_plan_node *node)
 {
     cJSON *config = write_object(object, "config");

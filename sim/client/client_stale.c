@@ -7,6 +7,7 @@
  * value may be current. `newest` is the write that began last among those that have returned; a
  * write that had returned before `newest` began has been overwritten. */
 #include "sim/client/client_internal.h"
+#include "sim/world/inspect.h"
 
 #include <stdlib.h>
 
@@ -94,14 +95,18 @@ static void add_write(struct stale *s, uint32_t number)
     r->all = r->current = number;
 }
 
-static uint64_t count_all(struct stale *s)
+static uint64_t count_all(struct stale *s, bool *marks)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < s->world->history_count; i++) {
         const struct sim_history_row *row = &s->world->history[i];
         const uint32_t function = row->operation.function;
         if (function == SIM_READ) {
-            count += row->outcome == SIM_OUTCOME_OK && is_stale(s, row);
+            const bool stale = row->outcome == SIM_OUTCOME_OK && is_stale(s, row);
+            count += stale;
+            if (marks) {
+                marks[i] = stale;
+            }
         } else if ((function == SIM_WRITE || function == SIM_CAS) &&
                    row->outcome != SIM_OUTCOME_FAIL) {
             add_write(s, (uint32_t)i + 1);
@@ -112,7 +117,7 @@ static uint64_t count_all(struct stale *s)
 
 /* Uses temporary memory from the heap, so that snapshots of the world do not grow. Returns 0 if
  * there is none. */
-uint64_t sim_client_stale_reads(const struct sim_world *world)
+static uint64_t find_stale_reads(const struct sim_world *world, bool *marks)
 {
     struct stale s = {.world = world, .capacity = 64};
     uint64_t count = 0;
@@ -123,10 +128,20 @@ uint64_t sim_client_stale_reads(const struct sim_world *world)
     s.next_current = calloc(world->history_count + 1, sizeof *s.next_current);
     s.next = calloc(world->history_count + 1, sizeof *s.next);
     if (s.registers && s.next_current && s.next) {
-        count = count_all(&s);
+        count = count_all(&s, marks);
     }
     free(s.registers);
     free(s.next_current);
     free(s.next);
     return count;
+}
+
+uint64_t sim_client_stale_reads(const struct sim_world *world)
+{
+    return find_stale_reads(world, NULL);
+}
+
+void sim_inspect_stale_reads(const struct sim_world *world, bool *stale)
+{
+    (void)find_stale_reads(world, stale);
 }

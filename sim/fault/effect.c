@@ -369,6 +369,7 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
     case SIM_FAULT_PARTITION: /* Concerns pairs of nodes: update_pairs(). */
     case SIM_FAULT_LINK:
     case SIM_FAULT_HEAL:
+    case SIM_FAULT_RESEED:
     case SIM_FAULT_SCALE:
     case SIM_FAULT_KIND_COUNT:
         break;

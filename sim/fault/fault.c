@@ -242,6 +242,11 @@ static void begin(struct sim_world *world, uint32_t fault)
         sim_scale_begin(world, fault);
         return;
     }
+    if (f->kind == SIM_FAULT_RESEED) {
+        sim_world_record(world, SIM_REC_FAULT, SIM_NOBODY, SIM_NOBODY, f->kind, 0, fault, 1);
+        sim_world_reseed(world, f->index);
+        return;
+    }
     struct sim_activation *a = activation_new(world, fault);
     if (!a) {
         return;

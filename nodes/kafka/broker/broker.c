@@ -239,6 +239,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .commands = commands,
     .streams = true,
     .configuration = &kafka_server_configuration,
+    .drawing = &kafka_drawing,
     .hears_closing = true,
     .tells = tells,
     .tell_count = KAFKA_BROKER_TELLS,

@@ -152,6 +152,7 @@ struct kafka_broker {
     bool proposes;     /* There is an ISR to change. */
 };
 
+extern const struct sim_drawing kafka_drawing;
 extern const struct sim_node_kind kafka_broker_kind;
 
 /* ---- Between its files --------------------------------------------------------------------- */

@@ -1,0 +1,43 @@
+/* How the page draws a kind of nodes: `drawing` of struct sim_node_kind. Every member may be NULL,
+ * and none has an effect on a run.
+ *
+ * The leadership of a whole group needs no entry here: it is the fact "role" with the values
+ * "leader" and "candidate", and the fact "term". The log of `consensus` is shown, too. */
+#ifndef SIM_DRAWING_H
+#define SIM_DRAWING_H
+
+#include "sim/node.h"
+
+/* A node's replica of a log. */
+struct sim_drawn_log {
+    char name[64]; /* Equal on all replicas: "orders-0". */
+    bool leads;
+    int64_t term; /* Or epoch. */
+    int64_t first;
+    int64_t last;   /* Included; first - 1 if the log is empty. */
+    int64_t commit; /* The last committed index. */
+};
+
+struct sim_drawing {
+    /* Classes of messages, as NULL-terminated prefixes of their names: "vote" includes
+     * "vote_reply". All other messages carry data. One kind can describe a shared protocol for
+     * all kinds that speak it. */
+    const char *const *election;
+    const char *const *keep_alive;
+    const char *const *periodic; /* Keep-alives if a timer sends them or they answer such a
+                                  * message; otherwise data. */
+
+    /* With `consensus`: the client operation of an entry that the log has; NULL: it has none. */
+    const struct sim_operation *(*operation)(const void *state, uint64_t index);
+
+    /* For kinds with a log and a leader for each partition; all three or none. Leadership is read
+     * after each event in which the node published a fact or called sim_tell(). */
+    uint32_t (*partition_count)(const void *state);
+    /* False if the node has no replica of this partition. */
+    bool (*partition)(const void *state, uint32_t partition, struct sim_drawn_log *out);
+    /* Entry `index`, from `first` to `last`; false if it is missing. */
+    bool (*entry)(const void *state, const struct sim_env *env, uint32_t partition, int64_t index,
+                  struct sim_entry_id *id);
+};
+
+#endif

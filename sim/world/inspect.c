@@ -1,0 +1,71 @@
+#include "sim/world/inspect.h"
+
+#include "sim/world/world_internal.h"
+
+void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink)
+{
+    world->trace.sink = sink;
+}
+
+static bool has_partitions(const struct sim_env *env)
+{
+    return env->kind->drawing && env->kind->drawing->partition;
+}
+
+uint32_t sim_inspect_log_count(const struct sim_world *world, uint32_t node)
+{
+    const struct sim_env *env = &world->nodes[node];
+    if (!env->kind || !env->up || world->failed) { /* A failed node's state may be corrupt. */
+        return 0;
+    }
+    return has_partitions(env) ? env->kind->drawing->partition_count(env->state)
+                               : env->kind->consensus != NULL;
+}
+
+bool sim_inspect_log(const struct sim_world *world, uint32_t node, uint32_t number,
+                     struct sim_drawn_log *out)
+{
+    const struct sim_env *env = &world->nodes[node];
+    if (has_partitions(env)) {
+        return env->kind->drawing->partition(env->state, number, out);
+    }
+    struct sim_view view;
+    env->kind->consensus->view(env->state, &view);
+    *out = (struct sim_drawn_log){.leads = view.role == SIM_ROLE_LEADER,
+                                  .term = (int64_t)view.term,
+                                  .first = (int64_t)view.first_index,
+                                  .last = (int64_t)view.last_index,
+                                  .commit = (int64_t)view.commit_index};
+    return view.first_index > 0; /* Else its boot still waits for the cpu. */
+}
+
+bool sim_inspect_entry(const struct sim_world *world, uint32_t node, uint32_t number, int64_t index,
+                       struct sim_entry_id *id)
+{
+    const struct sim_env *env = &world->nodes[node];
+    return has_partitions(env) ? env->kind->drawing->entry(env->state, env, number, index, id)
+                               : env->kind->consensus->entry(env->state, (uint64_t)index, id);
+}
+
+const struct sim_operation *sim_inspect_operation(const struct sim_world *world, uint32_t node,
+                                                  int64_t index)
+{
+    const struct sim_env *env = &world->nodes[node];
+    const struct sim_drawing *drawing = env->kind->drawing;
+    return drawing && drawing->operation ? drawing->operation(env->state, (uint64_t)index) : NULL;
+}
+
+const struct sim_clock *sim_inspect_clock(const struct sim_world *world, uint32_t node)
+{
+    return &world->nodes[node].clock;
+}
+
+uint64_t sim_inspect_cost_nano_dollars(const struct sim_world *world)
+{
+    return world->metrics.cost_nano_dollars;
+}
+
+bool sim_inspect_is_periodic(const struct sim_world *world)
+{
+    return world->sending != SIM_NO_KEEP_ALIVE;
+}

@@ -1,0 +1,33 @@
+/* Read-only access to the nodes of a world, for tools that show a run. */
+#ifndef SIM_INSPECT_H
+#define SIM_INSPECT_H
+
+#include "sim/drawing.h"
+#include "sim/world/world.h"
+
+/* Replace the sink; NULL: none. A snapshot restores the sink that it was taken with. */
+void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink);
+
+/* Logs are numbered below this count, which is 0 while the node is down. */
+uint32_t sim_inspect_log_count(const struct sim_world *world, uint32_t node);
+/* False if the node has no replica of that log. The log of `consensus` has an empty name. */
+bool sim_inspect_log(const struct sim_world *world, uint32_t node, uint32_t number,
+                     struct sim_drawn_log *out);
+/* An entry from `first` to `last` of such a log; false if it is missing. */
+bool sim_inspect_entry(const struct sim_world *world, uint32_t node, uint32_t number, int64_t index,
+                       struct sim_entry_id *id);
+/* The client operation of an entry that exists; NULL if it has none or the kind does not tell. */
+const struct sim_operation *sim_inspect_operation(const struct sim_world *world, uint32_t node,
+                                                  int64_t index);
+
+const struct sim_clock *sim_inspect_clock(const struct sim_world *world, uint32_t node);
+uint64_t sim_inspect_cost_nano_dollars(const struct sim_world *world);
+
+/* For a sink that gets a server's record of kind SEND: did a timer send the message, or does it
+ * answer such a message? */
+bool sim_inspect_is_periodic(const struct sim_world *world);
+
+/* Set the element of each row of the history that the measure stale_reads counts. */
+void sim_inspect_stale_reads(const struct sim_world *world, bool *stale);
+
+#endif
