@@ -29,5 +29,8 @@ if not get_option('core_only')
   subdir('scenarios')
   fallacy_exe = executable('fallacy', 'scenarios/main.c', dependencies: [scenarios_dep], install: true,
     link_args: plugin_exports_args, link_depends: [plugin_exports, plugin_libs])
+elif get_option('page_cjson') != ''
+  subdir('scenarios')
+  subdir_done()
 endif
 subdir('tests')

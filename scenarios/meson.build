@@ -1,6 +1,4 @@
 # The scenario format and what is done with a scenario. The loader's files first.
-cjson_dep = dependency('libcjson')
-
 scenario_data = custom_target('scenario_data',
   input: files('data/aws-2020.csv', 'data/aws-2025.csv', 'data/azure-2026.csv',
                'data/gcp-2020.csv', 'data/ibm-2026.csv', 'data/jitter-cloud.csv',
@@ -52,6 +50,14 @@ scenarios_sources = files(
   'format/write_text.c',
   'format/write_value.c',
 )
+
+# The page's simulator needs the loader, and no command.
+subdir('page')
+if get_option('core_only')
+  subdir_done()
+endif
+cjson_dep = dependency('libcjson')
+zlib_dep = dependency('zlib')
 
 # What is done with one.
 scenarios_sources += files(
@@ -128,6 +134,6 @@ scenarios_sources += files(
 
 scenarios_lib = static_library('scenarios', scenarios_sources, scenario_data,
   c_args: ['-DFALLACY_VERSION="' + meson.project_version() + '"'],
-  dependencies: [nodes_dep, reports_dep, cjson_dep], include_directories: root_inc)
+  dependencies: [nodes_dep, reports_dep, cjson_dep, zlib_dep], include_directories: root_inc)
 scenarios_dep = declare_dependency(link_with: scenarios_lib,
-  dependencies: [sim_dep, nodes_dep, reports_dep, cjson_dep])
+  dependencies: [sim_dep, nodes_dep, reports_dep, cjson_dep, zlib_dep])

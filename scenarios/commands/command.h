@@ -40,6 +40,8 @@ int command_confirm(int argc, char **argv);
 int command_shrink(int argc, char **argv);
 int command_explain(int argc, char **argv);
 int command_export(int argc, char **argv);
+int command_report(int argc, char **argv);
+int command_page(int argc, char **argv);
 int command_show(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_kafka(int argc, char **argv);

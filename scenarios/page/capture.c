@@ -1,0 +1,164 @@
+#include "scenarios/page/capture.h"
+
+#include <stdlib.h>
+
+#include "scenarios/commands/result_json.h"
+#include "scenarios/commands/story.h"
+#include "sim/world/inspect.h"
+
+#define PARTITIONS_MAX 256 /* The leaders of further partitions are not drawn. */
+
+struct page_leader {
+    bool has_partitions;
+    bool changed;
+    int64_t terms[PARTITIONS_MAX]; /* 1 + the term in which it leads; 0: it does not lead. */
+};
+
+static cJSON *note_of(uint64_t time_ns, uint32_t node)
+{
+    cJSON *note = cJSON_CreateObject();
+    result_json_u64(note, "timeNs", time_ns);
+    result_json_u64(note, "node", node);
+    return note;
+}
+
+static void note_cuts(struct page_capture *c, uint32_t from)
+{
+    bool *cuts = &c->cuts[(size_t)from * c->node_count];
+    int peers[SIM_NODES_MAX];
+    int count = 0;
+    bool changed = false;
+    for (uint32_t to = 0; to < c->node_count; to++) {
+        const bool cut = to != from && sim_world_cut(c->world, from, to);
+        changed |= cut != cuts[to];
+        cuts[to] = cut;
+        if (cut) {
+            peers[count++] = (int)to;
+        }
+    }
+    if (changed) {
+        cJSON *note = note_of(c->trace.time_ns, from);
+        cJSON_AddItemToObject(note, "peers", cJSON_CreateIntArray(peers, count));
+        page_trace_append(&c->trace, "cuts", note);
+    }
+}
+
+static void note_partitions(struct page_capture *c, uint32_t node)
+{
+    const uint32_t count = sim_inspect_log_count(c->world, node);
+    for (uint32_t i = 0; i < count && i < PARTITIONS_MAX; i++) {
+        struct sim_drawn_log replica;
+        const bool leads = sim_inspect_log(c->world, node, i, &replica) && replica.leads;
+        const int64_t term = leads ? replica.term + 1 : 0;
+        if (term == c->leaders[node].terms[i]) {
+            continue;
+        }
+        c->leaders[node].terms[i] = term;
+        cJSON *note = note_of(c->trace.time_ns, node);
+        result_json_u64(note, "partition", i);
+        cJSON_AddStringToObject(note, "scope", leads ? replica.name : "");
+        cJSON_AddNumberToObject(note, "term", (double)(term - 1));
+        page_trace_append(&c->trace, "partitionLeaders", note);
+    }
+}
+
+/* A record comes before its effects, so the world is read only when time advances. */
+static void note_changes(struct page_capture *c)
+{
+    for (uint32_t node = 0; node < c->node_count; node++) {
+        if (c->cuts_changed) {
+            note_cuts(c, node);
+        }
+        if (c->leaders[node].changed) {
+            note_partitions(c, node);
+        }
+        c->leaders[node].changed = false;
+    }
+    c->changed = c->cuts_changed = false;
+}
+
+/* A fault has a record for each target; the first one gets the words. */
+static void note_fault(struct page_capture *c, const struct sim_record *r)
+{
+    const struct sim_record *last = &c->last_fault;
+    const bool continues = last->time_ns == r->time_ns && last->a == r->a && last->b == r->b;
+    struct sim_fault_at_hand at_hand;
+    if (r->b && !continues && sim_world_fault_at_hand(c->world, &at_hand)) {
+        char words[200];
+        story_tell_fault(sim_world_plan(c->world), &at_hand, true, words, sizeof words);
+        cJSON *note = cJSON_CreateObject();
+        result_json_u64(note, "event", r->sequence);
+        cJSON_AddStringToObject(note, "text", words);
+        page_trace_append(&c->trace, "faultTexts", note);
+    }
+    c->last_fault = *r;
+    c->changed = c->cuts_changed = true;
+}
+
+static void add_sample(struct page_capture *c, uint64_t time_ns)
+{
+    c->samples[c->sample_count++] = (struct page_sample){time_ns, sim_inspect_cost_nano_dollars(c->world)};
+    if (c->sample_count == PAGE_SAMPLES_MAX) {
+        c->sample_count /= 2;
+        c->sample_stride *= 2;
+        for (uint32_t i = 0; i < c->sample_count; i++) {
+            c->samples[i] = c->samples[2 * i + 1];
+        }
+    }
+}
+
+static void collect(void *context, const struct sim_record *r)
+{
+    struct page_capture *c = context;
+    if (c->changed && r->time_ns > c->trace.time_ns) {
+        note_changes(c);
+    }
+    page_trace_add_event(&c->trace, r, r->kind == SIM_REC_SEND && sim_inspect_is_periodic(c->world));
+    if ((r->sequence & (c->sample_stride - 1)) == 0) {
+        add_sample(c, r->time_ns);
+    }
+    if (r->kind == SIM_REC_FAULT) {
+        note_fault(c, r);
+    } else if (r->kind == SIM_REC_BOOT) {
+        memset(c->leaders[r->node].terms, 0, sizeof c->leaders->terms);
+    } else if ((r->kind == SIM_REC_FACT || r->kind == SIM_REC_TELL) && c->leaders[r->node].has_partitions) {
+        c->changed = c->leaders[r->node].changed = true;
+    }
+}
+
+bool page_capture_init(struct page_capture *c, const struct sim_world *world)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    *c = (struct page_capture){.sink = {.context = c, .kinds = UINT32_MAX, .record = collect},
+                               .world = world,
+                               .node_count = plan->node_count,
+                               .sample_stride = 1};
+    c->trace.head = cJSON_CreateObject();
+    c->cuts = calloc((size_t)c->node_count * c->node_count, sizeof *c->cuts);
+    c->leaders = calloc(c->node_count, sizeof *c->leaders);
+    for (uint32_t i = 0; c->leaders && i < c->node_count; i++) {
+        const struct sim_node_kind *kind = plan->nodes[i].kind;
+        c->leaders[i].has_partitions = kind && kind->drawing && kind->drawing->partition;
+    }
+    return c->trace.head && c->cuts && c->leaders;
+}
+
+void page_capture_finish(struct page_capture *c)
+{
+    note_changes(c);
+    add_sample(c, sim_world_now_ns(c->world));
+    for (uint32_t i = 0; sim_inspect_cost_nano_dollars(c->world) > 0 && i < c->sample_count; i++) {
+        cJSON *note = cJSON_CreateObject();
+        result_json_u64(note, "timeNs", c->samples[i].time_ns);
+        result_json_u64(note, "nanoDollars", c->samples[i].cost_nano_dollars);
+        page_trace_append(&c->trace, "cost", note);
+    }
+}
+
+void page_capture_release(struct page_capture *c)
+{
+    page_trace_release(&c->trace);
+    free(c->cuts);
+    free(c->leaders);
+    memset(c, 0, sizeof *c);
+}

@@ -1,0 +1,167 @@
+#include "scenarios/page/html.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <zlib.h>
+
+#include "scenarios/page/recorded.h"
+
+static const char marker[] = "<!--fallacy:data-->";
+
+char *page_beside_program(const char *relative)
+{
+    char *program = realpath("/proc/self/exe", NULL);
+    char *path = NULL;
+    char *found = NULL;
+    if (program && asprintf(&path, "%.*s/%s", (int)(strrchr(program, '/') - program), program, relative) >= 0) {
+        found = realpath(path, NULL);
+        free(path);
+    }
+    free(program);
+    return found;
+}
+
+/* A file of the built page with a NUL after it, to be freed; NULL if it cannot be read. */
+static char *read_part(const struct page_html *html, const char *name, size_t *size_bytes)
+{
+    char *path;
+    if (!html->folder || asprintf(&path, "%s/%s", html->folder, name) < 0) {
+        return NULL;
+    }
+    struct stat status;
+    FILE *stream = fopen(path, "rb");
+    free(path);
+    if (!stream) {
+        return NULL;
+    }
+    *size_bytes = fstat(fileno(stream), &status) == 0 ? (size_t)status.st_size : 0;
+    char *bytes = calloc(*size_bytes + 1, 1);
+    if (bytes && fread(bytes, *size_bytes, 1, stream) != 1) {
+        free(bytes);
+        bytes = NULL;
+    }
+    fclose(stream);
+    return bytes;
+}
+
+static bool say_not_built(const struct page_html *html)
+{
+    fprintf(stderr,
+            "fallacy: there is no built page in %s. Run tests/tools/page in the source tree, which "
+            "installs Node and clang and builds it; or set FALLACY_PAGE to a folder with a built page\n",
+            html->folder ? html->folder : "../build-page, seen from this program");
+    return false;
+}
+
+bool page_html_open(struct page_html *html, const char *out)
+{
+    const char *given = getenv("FALLACY_PAGE");
+    size_t size_bytes;
+    *html = (struct page_html){.folder = given ? strdup(given) : page_beside_program("../build-page")};
+    html->page = read_part(html, "page.html", &size_bytes);
+    html->kinds = read_part(html, "kinds.txt", &size_bytes);
+    if (!html->page || !html->kinds || !strstr(html->page, marker)) {
+        return say_not_built(html);
+    }
+    html->opened = output_open(&html->output, out, OUTPUT_TEXT);
+    if (!html->opened) {
+        fprintf(stderr, "fallacy: %s\n", html->output.error);
+        return false;
+    }
+    fwrite(html->page, 1, (size_t)(strstr(html->page, marker) - html->page), html->output.stream);
+    html->manifest = cJSON_CreateObject();
+    cJSON_AddStringToObject(html->manifest, "version", FALLACY_VERSION);
+    cJSON_AddArrayToObject(html->manifest, "entries");
+    return true;
+}
+
+bool page_html_can_run(const struct page_html *html, const struct sim_plan *plan)
+{
+    for (uint32_t group = 0; group < plan->group_count; group++) {
+        char word[128];
+        (void)snprintf(word, sizeof word, " %s ", sim_plan_group_kind(plan, group)->name);
+        if (!strstr(html->kinds, word)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* RFC 4648, 4. */
+static void put_base64(FILE *stream, const uint8_t *bytes, size_t size)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    for (size_t at = 0; at < size; at += 3) {
+        uint32_t bits = 0;
+        for (size_t i = 0; i < 3; i++) {
+            bits = bits << 8 | (at + i < size ? bytes[at + i] : 0);
+        }
+        for (size_t i = 0; i < 4; i++) {
+            putc_unlocked(at + i <= size ? digits[bits >> (18 - 6 * i) & 63] : '=', stream);
+        }
+    }
+}
+
+/* Frees `data`, which is NULL if memory has run out. */
+static bool put_block(struct page_html *html, const char *name, void *data, size_t size)
+{
+    uLongf packed_size = compressBound(size);
+    uint8_t *packed = data ? malloc(packed_size) : NULL;
+    const bool done = packed && compress(packed, &packed_size, data, size) == Z_OK;
+    if (done) {
+        fprintf(html->output.stream, "<script type=\"application/octet-stream\" id=\"fallacy-%s\">", name);
+        put_base64(html->output.stream, packed, packed_size);
+        fputs("</script>\n", html->output.stream);
+    } else {
+        fprintf(stderr, "fallacy: out of memory for the page\n");
+    }
+    free(packed);
+    free(data);
+    return done;
+}
+
+bool page_html_add_trace(struct page_html *html, cJSON *entry, const struct page_trace *trace)
+{
+    char name[32];
+    (void)snprintf(name, sizeof name, "trace-%u", html->trace_count++);
+    cJSON_AddStringToObject(entry, "trace", name);
+    const struct page_bytes bytes = page_trace_encode(trace);
+    return put_block(html, name, bytes.data, bytes.size);
+}
+
+static bool put_simulator(struct page_html *html)
+{
+    size_t size_bytes;
+    char *module = read_part(html, "simulator.wasm", &size_bytes);
+    cJSON_AddItemToObject(html->manifest, "recording", page_recording_schema());
+    return module ? put_block(html, "simulator", module, size_bytes) : say_not_built(html);
+}
+
+static bool put_rest(struct page_html *html)
+{
+    if (html->needs_simulator && !put_simulator(html)) {
+        return false;
+    }
+    char *manifest = cJSON_PrintUnformatted(html->manifest);
+    const bool done = put_block(html, "manifest", manifest, manifest ? strlen(manifest) : 0);
+    fputs(strstr(html->page, marker) + strlen(marker), html->output.stream);
+    return done;
+}
+
+bool page_html_close(struct page_html *html, bool complete)
+{
+    bool written = false;
+    if (html->opened && complete && put_rest(html)) {
+        written = output_finish(&html->output);
+        if (!written) {
+            fprintf(stderr, "fallacy: %s\n", html->output.error);
+        }
+    } else if (html->opened) {
+        output_discard(&html->output);
+    }
+    cJSON_Delete(html->manifest);
+    free(html->folder);
+    free(html->page);
+    free(html->kinds);
+    return written;
+}

@@ -1,0 +1,48 @@
+# The C side of the page: README.md.
+scenarios_sources += files(
+  'capture.c',
+  'describe_logs.c',
+  'describe_plan.c',
+  'describe_run.c',
+  'session.c',
+  'trace.c',
+)
+if not get_option('core_only')
+  scenarios_sources += files('embed.c', 'html.c', 'page_command.c', 'recorded.c', 'report_command.c')
+  subdir_done()
+endif
+
+# The simulator shares the code that runs and describes a run with the command line.
+page_shared = files(
+  '../commands/inevitable.c',
+  '../commands/inevitable_report.c',
+  '../commands/outcome.c',
+  '../commands/result_json.c',
+  '../commands/runner.c',
+  '../commands/story.c',
+  '../commands/story_fault.c',
+  '../commands/story_headline.c',
+  '../commands/story_print.c',
+  '../commands/story_reach.c',
+  '../../reports/explain.c',
+  '../../reports/explain_facts.c',
+  '../../reports/explain_words.c',
+  '../../reports/interval.c',
+  '../../reports/join.c',
+)
+page_cjson = static_library('cjson', get_option('page_cjson') / 'cjson/cJSON.c', c_args: '-w')
+
+# It links objects, because wasm-ld refuses the options that Meson puts around static libraries.
+page_objects = []
+foreach library : [sim_lib, nodes_lib, page_cjson]
+  page_objects += library.extract_all_objects(recursive: true)
+endforeach
+executable('simulator', 'module.c', 'platform.c', scenarios_sources, page_shared, scenario_data,
+  name_suffix: 'wasm', objects: page_objects, include_directories: root_inc,
+  c_args: ['-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')],
+  link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
+              '-Wl,--max-memory=2147483648'])
+
+# Tells `fallacy report` which scenarios the page can run.
+configure_file(output: 'kinds.txt', capture: true,
+  command: ['echo', ' ' + ' '.join(nodes_kinds) + ' '])

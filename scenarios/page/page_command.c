@@ -1,0 +1,97 @@
+/* `fallacy page`: the playground, with all scenarios of a folder. */
+#include <dirent.h>
+#include <stdlib.h>
+
+#include "scenarios/commands/options.h"
+#include "scenarios/page/embed.h"
+
+/* A trace takes about six bytes for an event. Longer native runs are left to `fallacy report`. */
+#define TRACE_EVENTS_MAX 6000
+#define DEPTH_MAX 4
+
+struct playground {
+    struct page_html html;
+    struct page_session session;
+    const char *folder;
+    const char *prefix; /* Replaces `folder` in the page, which shows no path of this machine. */
+    uint32_t count;
+};
+
+static bool add_native(struct playground *p, cJSON *entry, struct scenario *scenario)
+{
+    struct page_session *s = &p->session;
+    const bool is_short = page_session_open(s, scenario, scenario->plan.seed) && page_session_judge(s) &&
+                          sim_world_events(s->world) <= TRACE_EVENTS_MAX;
+    const bool done = !is_short || page_embed_trace(&p->html, entry, s, true);
+    page_session_release(s);
+    return done;
+}
+
+static bool add_scenario(struct playground *p, const char *path)
+{
+    struct scenario scenario;
+    bool done = true;
+    if (scenario_load(&scenario, path, NULL, 0) == SIM_OK) {
+        char file[512];
+        (void)snprintf(file, sizeof file, "%s%s", p->prefix, path + strlen(p->folder) + 1);
+        cJSON *entry = page_embed_entry(&p->html);
+        cJSON_AddStringToObject(entry, "file", file);
+        cJSON_AddStringToObject(entry, "text", scenario.text);
+        done = page_embed_live(&p->html, entry, &scenario) || add_native(p, entry, &scenario);
+        p->count++;
+    } else {
+        fprintf(stderr, "fallacy page: left out %s: %s\n", path,
+                scenario.error_count > 0 ? scenario.errors[0].message : "out of memory");
+    }
+    scenario_release(&scenario);
+    return done;
+}
+
+/* A path that is no folder adds nothing. */
+static bool add_folder(struct playground *p, const char *folder, uint32_t depth)
+{
+    struct dirent **names = NULL;
+    const int count = depth < DEPTH_MAX ? scandir(folder, &names, NULL, alphasort) : 0;
+    bool done = true;
+    for (int i = 0; i < count; i++) {
+        const char *name = names[i]->d_name;
+        const char *dot = strrchr(name, '.');
+        char *path;
+        if (done && name[0] != '.' && strcmp(name, "schema.json") != 0 &&
+            asprintf(&path, "%s/%s", folder, name) >= 0) {
+            done = dot && strcmp(dot, ".json") == 0 ? add_scenario(p, path) : add_folder(p, path, depth + 1);
+            free(path);
+        }
+        free(names[i]);
+    }
+    free(names);
+    return done;
+}
+
+int command_page(int argc, char **argv)
+{
+    struct playground p = {.prefix = ""};
+    const char *out = NULL;
+    const struct option_row options[] = {
+        {"out", OPTION_FILE, &out, NULL},
+        {NULL, OPTION_FLAG, NULL, NULL},
+    };
+    if (!options_read(options, argc, argv, &p.folder, 0, 1)) {
+        return EXIT_INPUT;
+    }
+    if (!out) {
+        fprintf(stderr, "fallacy page: --out is missing; for example: --out playground.html\n");
+        return EXIT_INPUT;
+    }
+    char *catalogue = page_beside_program("../scenarios");
+    if (!p.folder) {
+        p.folder = catalogue ? catalogue : "scenarios";
+        p.prefix = "scenarios/";
+    }
+    const bool complete = page_html_open(&p.html, out) && add_folder(&p, p.folder, 0);
+    if (complete && p.count == 0) {
+        fprintf(stderr, "fallacy page: there are no scenarios in %s\n", p.folder);
+    }
+    free(catalogue);
+    return page_embed_finish(&p.html, out, complete && p.count > 0);
+}
