@@ -165,20 +165,22 @@ const struct command commands[] = {
      "  fallacy explain scenarios/libraft/over_ack.json\n",
      command_explain},
     {"report",
-     "FILE.db|SCENARIO.json --out FILE.html [--compare OTHER] [--seed N] [--set PATH=VALUE]... [--inevitable]",
+     "FILE.db|SCENARIO.json --out FILE.html [--compare OTHER] [--seed N] [--set PATH=VALUE]... "
+     "[--inevitable]",
      "Writes a run, a sweep or a lab as one HTML page that works offline.",
      "  --out FILE.html   where to; - is stdout\n"
      "  --compare OTHER   a second recording or scenario, shown beside the first\n"
      "  --seed N          of the scenarios; a recording has its own\n"
      "  --set PATH=VALUE  changes the scenarios; may be given again\n"
-     "  --inevitable      adds the curve of `explain --inevitable` to a trace\n" CODE_HELP
-     "\n"
-     "The page contains the simulator, so its reader can change the run. With libraft, plug-ins or\n"
-     "processes, and for a recording that this program cannot repeat, it contains a trace instead.\n"
+     "  --inevitable      adds the curve of `explain --inevitable` to a trace\n" CODE_HELP "\n"
+     "The page contains the simulator, so its reader can change the run. With libraft, plug-ins "
+     "or\n"
+     "processes, and for a recording that this program cannot repeat, it contains a trace "
+     "instead.\n"
      "tests/tools/page builds the page into build-page/; FALLACY_PAGE names another folder.\n"
      "\n"
-     "Example: fallacy report scenarios/raft/leader_isolated_then_healed.json --out run.html\n"
-     "Exit codes: 0 the page was written; 2 bad input, or no built page.\n",
+     "Example:\n"
+     "  fallacy report scenarios/raft/leader_isolated_then_healed.json --out run.html\n",
      command_report},
     {"page", "[FOLDER] --out FILE.html",
      "Writes the playground: the simulator and all scenarios in one HTML page.",
@@ -187,8 +189,8 @@ const struct command commands[] = {
      "\n"
      "tests/tools/page builds the page into build-page/; FALLACY_PAGE names another folder.\n"
      "\n"
-     "Example: fallacy page --out playground.html\n"
-     "Exit codes: 0 the page was written; 2 bad input, or no built page.\n",
+     "Example:\n"
+     "  fallacy page --out playground.html\n",
      command_page},
     {"export",
      "FILE.db --format edn|elle|shiviz|perfetto|csv --out FILE [--model MODEL] [--key K] "

@@ -11,7 +11,10 @@
     {                                                                                              \
         .type = SIM_KNOB_OTHER, .name = key, .definition = value, .summary = text                  \
     }
-#define KEY_WITH(key, other, value, text) {.type = SIM_KNOB_OTHER, .name = key, .needs = other, .definition = value, .summary = text}
+#define KEY_WITH(key, other, value, text)                                                          \
+    {                                                                                              \
+        .type = SIM_KNOB_OTHER, .name = key, .needs = other, .definition = value, .summary = text  \
+    }
 #define NEED(key, value, text)                                                                     \
     {                                                                                              \
         .type = SIM_KNOB_OTHER, .flags = SIM_KNOB_REQUIRED, .name = key, .definition = value,      \
@@ -191,10 +194,12 @@ static const struct sim_knob fate_keys[] = {
     END};
 
 static const struct sim_knob lesson_step_keys[] = {
-    KEY_WITH("predict", "choices", "text", "A question. The run is hidden from \"at\" on until it is answered."),
+    KEY_WITH("predict", "choices", "text",
+             "A question. The run is hidden from \"at\" on until it is answered."),
     KEY("run", "text", "What to watch while the run plays."),
     KEY_WITH("see", "at", "text", "What to notice at the moment \"at\"."),
-    KEY_WITH("change", "set", "text", "Introduces the change \"set\"; the page compares both runs."),
+    KEY_WITH("change", "set", "text",
+             "Introduces the change \"set\"; the page compares both runs."),
     KEY_WITH("task", "solution", "text", "What to achieve; it is solved when \"expect\" is met."),
     KEY("at", "duration", "The moment to show."),
     KEY("for", "duration", "How much time to show from there."),
@@ -203,7 +208,8 @@ static const struct sim_knob lesson_step_keys[] = {
     KEY("because", "text", "The explanation, shown afterwards."),
     KEY_WITH("set", "change", "pairs", "change: paths and their values, as for --set."),
     KEY("expect", "pairs", "Verdicts and bounds that the run of this step meets."),
-    KEY_WITH("knobs", "task", "matrix", "task: the paths that the reader may change, each with its values."),
+    KEY_WITH("knobs", "task", "matrix",
+             "task: the paths that the reader may change, each with its values."),
     COUNT("faults", 0, SIM_FAULTS_MAX, 0, "task: how many faults the reader may add."),
     KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
     END};

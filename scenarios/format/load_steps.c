@@ -58,9 +58,9 @@ static void load_member(struct load *l, const struct json_at *at)
         load_choices(l, at);
     } else if (strcmp(key, "correct") == 0) {
         const int count = cJSON_GetArraySize(json_member(at->parent, "choices").json);
-if (load_count(l, at, 1, JSON_MEMBERS_MAX, &number) && number > (uint64_t)count) {
-load_error(l, at, "there is no choice %d; this step has %d", (int)number, count);
-}
+        if (load_count(l, at, 1, JSON_MEMBERS_MAX, &number) && number > (uint64_t)count) {
+            load_error(l, at, "there is no choice %d; this step has %d", (int)number, count);
+        }
     } else if (strcmp(key, "faults") == 0) {
         load_count(l, at, 0, SIM_FAULTS_MAX, &number);
     } else {

@@ -68,7 +68,10 @@ void scenario_write_setting(const struct sim_plan *plan, const struct sim_settin
     }
     const cJSON *member = cJSON_GetArrayItem(object, 0);
     char *json = cJSON_PrintUnformatted(member);
-    (void)snprintf(text, size_bytes, "%s", cJSON_IsString(member) ? member->valuestring : json ? json : "");
+    (void)snprintf(text, size_bytes, "%s",
+                   cJSON_IsString(member) ? member->valuestring
+                   : json                 ? json
+                                          : "");
     cJSON_free(json);
     cJSON_Delete(object);
 }

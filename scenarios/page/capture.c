@@ -97,7 +97,8 @@ static void note_fault(struct page_capture *c, const struct sim_record *r)
 
 static void add_sample(struct page_capture *c, uint64_t time_ns)
 {
-    c->samples[c->sample_count++] = (struct page_sample){time_ns, sim_inspect_cost_nano_dollars(c->world)};
+    c->samples[c->sample_count++] =
+        (struct page_sample){time_ns, sim_inspect_cost_nano_dollars(c->world)};
     if (c->sample_count == PAGE_SAMPLES_MAX) {
         c->sample_count /= 2;
         c->sample_stride *= 2;
@@ -113,7 +114,8 @@ static void collect(void *context, const struct sim_record *r)
     if (c->changed && r->time_ns > c->trace.time_ns) {
         note_changes(c);
     }
-    page_trace_add_event(&c->trace, r, r->kind == SIM_REC_SEND && sim_inspect_is_periodic(c->world));
+    page_trace_add_event(&c->trace, r,
+                         r->kind == SIM_REC_SEND && sim_inspect_is_periodic(c->world));
     if ((r->sequence & (c->sample_stride - 1)) == 0) {
         add_sample(c, r->time_ns);
     }
@@ -121,7 +123,8 @@ static void collect(void *context, const struct sim_record *r)
         note_fault(c, r);
     } else if (r->kind == SIM_REC_BOOT) {
         memset(c->leaders[r->node].terms, 0, sizeof c->leaders->terms);
-    } else if ((r->kind == SIM_REC_FACT || r->kind == SIM_REC_TELL) && c->leaders[r->node].has_partitions) {
+    } else if ((r->kind == SIM_REC_FACT || r->kind == SIM_REC_TELL) &&
+               c->leaders[r->node].has_partitions) {
         c->changed = c->leaders[r->node].changed = true;
     }
 }

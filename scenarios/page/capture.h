@@ -18,9 +18,9 @@ struct page_capture {
     struct page_trace trace;
     const struct sim_world *world;
     struct sim_record last_fault;
-    bool changed;               /* At the current time: `cuts_changed`, or some node. */
+    bool changed; /* At the current time: `cuts_changed`, or some node. */
     bool cuts_changed;
-    bool *cuts;                 /* node_count x node_count, as last noted. */
+    bool *cuts;                  /* node_count x node_count, as last noted. */
     struct page_leader *leaders; /* By node. */
     uint32_t node_count;
     /* One for each `sample_stride` events; the stride doubles when the array is full. */

@@ -12,7 +12,8 @@
 /* The names of faults and drops, and the classes of messages of all registered kinds. */
 void page_describe_program(cJSON *head);
 /* The scenario, its groups and its nodes. The world has not run yet. */
-void page_describe_plan(cJSON *head, const struct scenario *scenario, const struct sim_world *world);
+void page_describe_plan(cJSON *head, const struct scenario *scenario,
+                        const struct sim_world *world);
 
 /* ---- describe_run.c: the world has ended ---------------------------------------------------- */
 

@@ -62,7 +62,8 @@ static void place_windows(struct replicas *set)
     for (uint32_t i = 0; i < set->count; i++) {
         const struct replica *r = &set->all[i];
         set->window_ends[i] = r->log.last;
-        int64_t index = r->log.last < set->reference->log.last ? r->log.last : set->reference->log.last;
+        int64_t index =
+            r->log.last < set->reference->log.last ? r->log.last : set->reference->log.last;
         for (uint32_t equal = 0; index >= r->log.first && equal < EQUAL_MAX; index--) {
             equal = diverges(set, r, index) ? 0 : equal + 1;
             first = equal == 0 && index < first ? index : first;
@@ -99,7 +100,8 @@ static void add_replica(cJSON *logs, const struct replicas *set, const struct re
             cJSON *entry = page_add_row(entries);
             cJSON_AddNumberToObject(entry, "index", (double)i);
             cJSON_AddNumberToObject(entry, "term", (double)id.term);
-            cJSON_AddStringToObject(entry, "text", operation ? page_operation_words(kind, operation).text : "");
+            cJSON_AddStringToObject(entry, "text",
+                                    operation ? page_operation_words(kind, operation).text : "");
             cJSON_AddBoolToObject(entry, "diverges", diverges(set, r, i));
         }
     }

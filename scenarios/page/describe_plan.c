@@ -26,7 +26,8 @@ void page_describe_program(cJSON *head)
 {
     cJSON *faults = cJSON_AddArrayToObject(head, "faultKinds");
     for (uint32_t i = 0; i < SIM_FAULT_KIND_COUNT; i++) {
-        cJSON_AddBoolToObject(add_named_row(faults, sim_fault_kind_name(i)), "lasts", sim_fault_can_end(i));
+        cJSON_AddBoolToObject(add_named_row(faults, sim_fault_kind_name(i)), "lasts",
+                              sim_fault_can_end(i));
     }
     const char *drops[SIM_DROP_COUNT + 1] = {NULL};
     for (uint32_t i = 0; i < SIM_DROP_COUNT; i++) {
@@ -46,7 +47,8 @@ void page_describe_program(cJSON *head)
     }
 }
 
-static void add_settings(cJSON *group, const struct sim_plan *plan, const struct sim_plan_node *node)
+static void add_settings(cJSON *group, const struct sim_plan *plan,
+                         const struct sim_plan_node *node)
 {
     static const char *const flags[] = {"false", "true", NULL};
     cJSON *settings = cJSON_AddArrayToObject(group, "settings");
@@ -61,7 +63,8 @@ static void add_settings(cJSON *group, const struct sim_plan *plan, const struct
         scenario_write_setting(plan, s, value, text, sizeof text);
         cJSON_AddStringToObject(row, "value", text);
         add_names(row, "choices", s->type == SIM_SETTING_BOOL ? flags : s->choices);
-        cJSON_AddBoolToObject(row, "isDefault", value.low == s->standard.low && value.high == s->standard.high);
+        cJSON_AddBoolToObject(row, "isDefault",
+                              value.low == s->standard.low && value.high == s->standard.high);
     }
 }
 
@@ -97,7 +100,8 @@ static void add_group(cJSON *groups, const struct sim_plan *plan, const char *na
     (void)snprintf(path, sizeof path, "%s[%u]", kind ? "nodes" : "clients", node->group);
     cJSON_AddStringToObject(group, "path", path);
     cJSON_AddStringToObject(group, "kind", kind ? kind->name : "client");
-    cJSON_AddBoolToObject(group, "streams", (kind ? kind : sim_plan_asked_kind(plan, first))->streams);
+    cJSON_AddBoolToObject(group, "streams",
+                          (kind ? kind : sim_plan_asked_kind(plan, first))->streams);
     cJSON *messages = cJSON_AddArrayToObject(group, "messages");
     for (uint32_t m = sim_message_next(plan, kind, SIM_NOBODY); m != SIM_NOBODY;
          m = sim_message_next(plan, kind, m)) {

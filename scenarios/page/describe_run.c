@@ -22,7 +22,8 @@ cJSON *page_describe_result(const struct scenario *scenario, const struct sim_wo
     const cJSON *checks = cJSON_GetObjectItem(result, "checks");
     for (uint32_t i = 0; i < scenario->plan.check_count; i++) {
         const struct sim_plan_check *c = &scenario->plan.checks[i];
-        cJSON_AddNumberToObject(cJSON_GetArrayItem(checks, (int)i), "id", c->group << 16 | c->check);
+        cJSON_AddNumberToObject(cJSON_GetArrayItem(checks, (int)i), "id",
+                                c->group << 16 | c->check);
     }
     size_t count;
     const uint64_t *hashes = sim_world_checkpoints(world, &count);
@@ -36,7 +37,8 @@ cJSON *page_describe_result(const struct scenario *scenario, const struct sim_wo
 
 /* ---- Operations ----------------------------------------------------------------------------- */
 
-__attribute__((format(printf, 2, 3))) static void say(struct page_words *words, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void say(struct page_words *words, const char *format,
+                                                      ...)
 {
     const size_t length = strlen(words->text);
     va_list arguments;
@@ -54,7 +56,8 @@ static void say_argument(struct page_words *words, const char *name, uint64_t va
     }
 }
 
-struct page_words page_operation_words(const struct sim_node_kind *kind, const struct sim_operation *o)
+struct page_words page_operation_words(const struct sim_node_kind *kind,
+                                       const struct sim_operation *o)
 {
     struct page_words words = {""};
     struct sim_part part;
@@ -82,20 +85,23 @@ static void add_operations(struct page_trace *trace, const struct sim_world *wor
     sim_inspect_stale_reads(world, stale);
     for (size_t i = 0; i < count; i++) {
         const struct sim_operation *o = &rows[i].operation;
-        const struct sim_node_kind *kind = sim_plan_group_kind(sim_world_plan(world), rows[i].group);
+        const struct sim_node_kind *kind =
+            sim_plan_group_kind(sim_world_plan(world), rows[i].group);
         const struct sim_operation_type *type = sim_operation_type(kind, o->function);
         struct page_words words = page_operation_words(kind, o);
         if (rows[i].outcome == SIM_OUTCOME_OK && type->result && o->function != SIM_TXN) {
             say(&words, ": %" PRIu64 "%s", rows[i].result, type->list ? " in all" : "");
         }
-        page_trace_add_operation(trace, &rows[i], sim_operation_reads(kind, o), stale[i], words.text);
+        page_trace_add_operation(trace, &rows[i], sim_operation_reads(kind, o), stale[i],
+                                 words.text);
     }
     free(stale);
 }
 
 /* ---- Sentences ------------------------------------------------------------------------------ */
 
-static void add_headline(cJSON *head, const struct scenario *scenario, const struct sim_world *world)
+static void add_headline(cJSON *head, const struct scenario *scenario,
+                         const struct sim_world *world)
 {
     char *text = NULL;
     size_t size = 0;

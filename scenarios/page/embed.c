@@ -1,9 +1,12 @@
 #include "scenarios/page/embed.h"
 
+#include <stdlib.h>
 #include <sys/stat.h>
 
 #include "scenarios/commands/command.h"
 #include "scenarios/commands/interrupt.h"
+#include "scenarios/format/write.h"
+#include "sim/plan/configuration.h"
 
 cJSON *page_embed_entry(struct page_html *html)
 {
@@ -18,10 +21,55 @@ void page_embed_notice(cJSON *entry, const char *file, const char *sentence)
     fprintf(stderr, "fallacy: %s: %s\n", file, sentence);
 }
 
+static cJSON *group_of(const cJSON *tree, uint32_t group)
+{
+    return cJSON_GetArrayItem(cJSON_GetObjectItem(tree, "nodes"), (int)group);
+}
+
+static bool reads_files(const struct scenario *scenario)
+{
+    for (uint32_t g = 0; g < scenario->plan.group_count; g++) {
+        const struct sim_configuration *product =
+            sim_plan_group_kind(&scenario->plan, g)->configuration;
+        const cJSON *config = cJSON_GetObjectItem(group_of(scenario->tree, g), "config");
+        if (product && cJSON_HasObjectItem(config, product->file_key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A configuration file may hold passwords, so the page gets only the settings that were read from
+ * it. The entry's text then includes its changes. */
+static bool resolve_files(cJSON *entry, const struct scenario *scenario)
+{
+    const char *problem;
+    const struct scenario_words words = {.title = scenario->title, .why = scenario->why};
+    char *text = scenario_write(&scenario->plan, &words, &problem);
+    cJSON *written = cJSON_Parse(text);
+    cJSON *tree = written ? cJSON_Duplicate(scenario->tree, true) : NULL;
+    free(text);
+    for (uint32_t g = 0; tree && g < scenario->plan.group_count; g++) {
+        cJSON_DeleteItemFromObject(group_of(tree, g), "config");
+        cJSON_AddItemToObject(group_of(tree, g), "config",
+                              cJSON_DetachItemFromObject(group_of(written, g), "config"));
+    }
+    text = cJSON_PrintUnformatted(tree);
+    const bool done = text && cJSON_ReplaceItemInObject(entry, "text", cJSON_CreateString(text));
+    if (done) {
+        cJSON_DeleteItemFromObject(entry, "sets");
+    }
+    cJSON_free(text);
+    cJSON_Delete(tree);
+    cJSON_Delete(written);
+    return done;
+}
+
 bool page_embed_live(struct page_html *html, cJSON *entry, const struct scenario *scenario)
 {
     const bool live = page_html_can_run(html, &scenario->plan) &&
-                      cJSON_GetArraySize(cJSON_GetObjectItem(scenario->tree, "plugins")) == 0;
+                      cJSON_GetArraySize(cJSON_GetObjectItem(scenario->tree, "plugins")) == 0 &&
+                      (!reads_files(scenario) || resolve_files(entry, scenario));
     html->needs_simulator |= live;
     cJSON_AddBoolToObject(entry, "live", live);
     return live;

@@ -15,8 +15,8 @@ bool page_embed_live(struct page_html *html, cJSON *entry, const struct scenario
 
 /* Record the session's run, and embed its trace with the logs at some hundred moments. False after
  * a message on stderr. */
-SIM_NODISCARD bool page_embed_trace(struct page_html *html, cJSON *entry, struct page_session *session,
-                                    bool inevitable);
+SIM_NODISCARD bool page_embed_trace(struct page_html *html, cJSON *entry,
+                                    struct page_session *session, bool inevitable);
 
 /* Complete the file and say how to open it. Returns the command's exit code. */
 int page_embed_finish(struct page_html *html, const char *out, bool complete);

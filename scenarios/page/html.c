@@ -13,7 +13,8 @@ char *page_beside_program(const char *relative)
     char *program = realpath("/proc/self/exe", NULL);
     char *path = NULL;
     char *found = NULL;
-    if (program && asprintf(&path, "%.*s/%s", (int)(strrchr(program, '/') - program), program, relative) >= 0) {
+    if (program && asprintf(&path, "%.*s/%s", (int)(strrchr(program, '/') - program), program,
+                            relative) >= 0) {
         found = realpath(path, NULL);
         free(path);
     }
@@ -48,7 +49,8 @@ static bool say_not_built(const struct page_html *html)
 {
     fprintf(stderr,
             "fallacy: there is no built page in %s. Run tests/tools/page in the source tree, which "
-            "installs Node and clang and builds it; or set FALLACY_PAGE to a folder with a built page\n",
+            "installs Node and clang and builds it; or set FALLACY_PAGE to a folder with a built "
+            "page\n",
             html->folder ? html->folder : "../build-page, seen from this program");
     return false;
 }
@@ -57,7 +59,8 @@ bool page_html_open(struct page_html *html, const char *out)
 {
     const char *given = getenv("FALLACY_PAGE");
     size_t size_bytes;
-    *html = (struct page_html){.folder = given ? strdup(given) : page_beside_program("../build-page")};
+    *html =
+        (struct page_html){.folder = given ? strdup(given) : page_beside_program("../build-page")};
     html->page = read_part(html, "page.html", &size_bytes);
     html->kinds = read_part(html, "kinds.txt", &size_bytes);
     if (!html->page || !html->kinds || !strstr(html->page, marker)) {
@@ -109,7 +112,8 @@ static bool put_block(struct page_html *html, const char *name, void *data, size
     uint8_t *packed = data ? malloc(packed_size) : NULL;
     const bool done = packed && compress(packed, &packed_size, data, size) == Z_OK;
     if (done) {
-        fprintf(html->output.stream, "<script type=\"application/octet-stream\" id=\"fallacy-%s\">", name);
+        fprintf(html->output.stream, "<script type=\"application/octet-stream\" id=\"fallacy-%s\">",
+                name);
         put_base64(html->output.stream, packed, packed_size);
         fputs("</script>\n", html->output.stream);
     } else {

@@ -13,7 +13,7 @@ struct page_html {
     char *kinds;  /* the node kinds of its simulator, each between spaces. */
     struct output output;
     bool opened;
-    cJSON *manifest; /* `Manifest` in reports/page/src/engine/engine.ts; the caller fills it. */
+    cJSON *manifest; /* `Manifest` in reports/page/src/engine/manifest.ts; the caller fills it. */
     bool needs_simulator;
     uint32_t trace_count;
 };
@@ -27,7 +27,8 @@ SIM_NODISCARD bool page_html_close(struct page_html *html, bool complete);
 /* Does the page's simulator have all kinds of this plan? */
 bool page_html_can_run(const struct page_html *html, const struct sim_plan *plan);
 /* Write a trace, and name its block in an entry of the manifest. */
-SIM_NODISCARD bool page_html_add_trace(struct page_html *html, cJSON *entry, const struct page_trace *trace);
+SIM_NODISCARD bool page_html_add_trace(struct page_html *html, cJSON *entry,
+                                       const struct page_trace *trace);
 
 /* A path relative to the program's folder, to be freed; NULL if it does not exist. */
 char *page_beside_program(const char *relative);

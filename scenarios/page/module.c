@@ -71,7 +71,8 @@ bool page_load(char *texts, size_t set_count)
         sets[i] = strchr(i > 0 ? sets[i - 1] : texts, '\0') + 1;
     }
     const enum sim_status status =
-        sets ? scenario_parse(&scenario, "scenario", texts, strlen(texts), sets, set_count) : SIM_ENOMEM;
+        sets ? scenario_parse(&scenario, "scenario", texts, strlen(texts), sets, set_count)
+             : SIM_ENOMEM;
     free(sets);
     free(texts);
     if (status != SIM_OK) {
@@ -82,7 +83,9 @@ bool page_load(char *texts, size_t set_count)
 
 bool page_judge(void)
 {
-    return page_session_judge(&session) ? answer_json(page_describe_result(&scenario, session.world)) : fail();
+    return page_session_judge(&session)
+               ? answer_json(page_describe_result(&scenario, session.world))
+               : fail();
 }
 
 bool page_record(void)
@@ -98,7 +101,8 @@ bool page_record(void)
 bool page_seek(double time_ns)
 {
     const double end_ns = (double)session.end_ns;
-    if (!page_session_seek(&session, time_ns > 0 ? (uint64_t)(time_ns < end_ns ? time_ns : end_ns) : 0)) {
+    if (!page_session_seek(&session,
+                           time_ns > 0 ? (uint64_t)(time_ns < end_ns ? time_ns : end_ns) : 0)) {
         return fail();
     }
     cJSON *state = cJSON_CreateObject();

@@ -20,8 +20,8 @@ struct playground {
 static bool add_native(struct playground *p, cJSON *entry, struct scenario *scenario)
 {
     struct page_session *s = &p->session;
-    const bool is_short = page_session_open(s, scenario, scenario->plan.seed) && page_session_judge(s) &&
-                          sim_world_events(s->world) <= TRACE_EVENTS_MAX;
+    const bool is_short = page_session_open(s, scenario, scenario->plan.seed) &&
+                          page_session_judge(s) && sim_world_events(s->world) <= TRACE_EVENTS_MAX;
     const bool done = !is_short || page_embed_trace(&p->html, entry, s, true);
     page_session_release(s);
     return done;
@@ -59,7 +59,8 @@ static bool add_folder(struct playground *p, const char *folder, uint32_t depth)
         char *path;
         if (done && name[0] != '.' && strcmp(name, "schema.json") != 0 &&
             asprintf(&path, "%s/%s", folder, name) >= 0) {
-            done = dot && strcmp(dot, ".json") == 0 ? add_scenario(p, path) : add_folder(p, path, depth + 1);
+            done = dot && strcmp(dot, ".json") == 0 ? add_scenario(p, path)
+                                                    : add_folder(p, path, depth + 1);
             free(path);
         }
         free(names[i]);

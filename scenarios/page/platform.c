@@ -20,7 +20,8 @@ struct call {
 
 static char why[SIM_DETAIL_MAX - 64];
 
-_Noreturn void __assert_fail(const char *assertion, const char *file, int line, const char *function)
+_Noreturn void __assert_fail(const char *assertion, const char *file, int line,
+                             const char *function)
 {
     while (strncmp(file, "../", 3) == 0) {
         file += 3;

@@ -47,7 +47,8 @@ static bool each_row(struct reading *reading, const char *sql, row_fn visit, voi
         visit(context, rows);
     }
     if (status != SQLITE_DONE) {
-        fprintf(stderr, "fallacy: %s is damaged: %s\n", reading_file(reading), sqlite3_errstr(status));
+        fprintf(stderr, "fallacy: %s is damaged: %s\n", reading_file(reading),
+                sqlite3_errstr(status));
     }
     sqlite3_finalize(rows);
     return status == SQLITE_DONE;
@@ -109,7 +110,8 @@ static const char events_sql[] =
 
 static const char operations_sql[] =
     "select o.client, o.sequence, o.function_id, o.due_ns, o.invoke_ns, coalesce(o.return_ns, -1), "
-    "  coalesce(o.server, -1), o.attempts, o.outcome_id, v.function || coalesce(' ' || v.arguments, "
+    "  coalesce(o.server, -1), o.attempts, o.outcome_id, v.function || coalesce(' ' || "
+    "v.arguments, "
     "    ' k' || o.key || coalesce(' from ' || o.expected, '') || coalesce(' = ' || o.value, ''), "
     "    ' ' || substr(v.parts, 1, 120), '') || coalesce(': ' || o.result, '') "
     "from operation o join operations v using (operation) order by operation";
@@ -146,8 +148,8 @@ static void add_operation(void *trace, sqlite3_stmt *row)
         .attempts = (uint32_t)number_at(row, 7),
         .outcome = (uint32_t)number_at(row, 8)};
     const char *text = (const char *)sqlite3_column_text(row, 9);
-    page_trace_add_operation(trace, &operation, sim_function_reads((uint32_t)number_at(row, 2)), false,
-                             text ? text : "");
+    page_trace_add_operation(trace, &operation, sim_function_reads((uint32_t)number_at(row, 2)),
+                             false, text ? text : "");
 }
 
 bool page_trace_of_recording(struct page_trace *trace, struct reading *reading)
@@ -176,11 +178,12 @@ static const char scenario_sql[] =
  * The first seeds are a fair sample of a larger study. */
 #define SEEDS_MAX "20000"
 
-static const char sweep_sql[] =
-    "select 0 cell, printf('%u', r.seed) seed, met 'met?', "
-    "  (select json_group_object('' || check_id, verdict_id) from verdict where seed = r.seed) 'verdicts*', "
-    "  (select json_group_object('' || metric_id, value) from metric where seed = r.seed) 'measures*' "
-    "from run r order by r.seed limit " SEEDS_MAX;
+static const char sweep_sql[] = "select 0 cell, printf('%u', r.seed) seed, met 'met?', "
+                                "  (select json_group_object('' || check_id, verdict_id) from "
+                                "verdict where seed = r.seed) 'verdicts*', "
+                                "  (select json_group_object('' || metric_id, value) from metric "
+                                "where seed = r.seed) 'measures*' "
+                                "from run r order by r.seed limit " SEEDS_MAX;
 
 static const char lab_sql[] =
     "select cell, printf('%u', m.seed) seed, json_group_object('' || metric_id, value) 'measures*' "
@@ -223,7 +226,8 @@ cJSON *page_recording_schema(void)
     if (sqlite3_open(":memory:", &db) == SQLITE_OK &&
         sqlite3_deserialize(db, "main", (unsigned char *)recording_outcome_image, size, size,
                             SQLITE_DESERIALIZE_READONLY) == SQLITE_OK) {
-        sqlite3_prepare_v2(db, "select name, sql from sqlite_schema where type = 'table'", -1, &rows, NULL);
+        sqlite3_prepare_v2(db, "select name, sql from sqlite_schema where type = 'table'", -1,
+                           &rows, NULL);
     }
     while (rows && sqlite3_step(rows) == SQLITE_ROW) {
         add_row(tables, rows);

@@ -33,7 +33,8 @@ static cJSON *add_entry(struct report *report, const struct recording_run *run, 
 
 static bool judge(struct report *report, struct scenario *scenario, uint64_t seed)
 {
-    const bool done = page_session_open(&report->session, scenario, seed) && page_session_judge(&report->session);
+    const bool done =
+        page_session_open(&report->session, scenario, seed) && page_session_judge(&report->session);
     if (!done) {
         fprintf(stderr, "fallacy: %s: %s\n", scenario->file, report->session.runner.problem);
     }
@@ -59,7 +60,8 @@ static bool add_scenario(struct report *report, const char *file)
                                       .scenario_text = scenario.text,
                                       .sets = report->sets.items,
                                       .set_count = report->sets.count};
-    done = done && judge(report, &scenario, seed) && add_judged_run(report, add_entry(report, &run, seed));
+    done = done && judge(report, &scenario, seed) &&
+           add_judged_run(report, add_entry(report, &run, seed));
     page_session_release(&report->session);
     scenario_release(&scenario);
     return done;
@@ -83,19 +85,24 @@ static bool add_tables(struct report *report, cJSON *entry, struct reading *read
 {
     const char *file = reading_file(reading);
     if (reading_level(reading) == RECORDING_OUTCOME) {
-        fprintf(stderr, "fallacy: %s has no events, and this program cannot repeat its run; record it "
-                        "with --level trace\n", file);
+        fprintf(stderr,
+                "fallacy: %s has no events, and this program cannot repeat its run; record it "
+                "with --level trace\n",
+                file);
         return false;
     }
-    page_embed_notice(entry, file,
-                      reading_finished(reading)
-                          ? "This program could not repeat the run. The page shows the recorded events, without logs and causes."
-                          : "The recording is unfinished. The page shows the events up to its end.");
+    page_embed_notice(
+        entry, file,
+        reading_finished(reading)
+            ? "This program could not repeat the run. The page shows the recorded events, without "
+              "logs and causes."
+            : "The recording is unfinished. The page shows the events up to its end.");
     if (reading_level(reading) == RECORDING_HISTORY) {
         page_embed_notice(entry, file, "The recording has no messages; --level trace keeps them.");
     }
     struct page_trace trace = {0};
-    const bool done = page_trace_of_recording(&trace, reading) && page_html_add_trace(&report->html, entry, &trace);
+    const bool done = page_trace_of_recording(&trace, reading) &&
+                      page_html_add_trace(&report->html, entry, &trace);
     page_trace_release(&trace);
     return done;
 }
@@ -108,17 +115,43 @@ static bool add_recorded_run(struct report *report, const char *file)
     bool done = false;
     if (run) {
         cJSON *entry = add_entry(report, &run->run, run->seed);
-        const bool as_recorded = !run->finished && reading_level(recorded.reading) == RECORDING_TRACE;
-        const bool repeated = loads && !as_recorded && judge(report, &recorded.scenario, run->seed) &&
+        const bool as_recorded =
+            !run->finished && reading_level(recorded.reading) == RECORDING_TRACE;
+        const bool repeated = loads && !as_recorded &&
+                              judge(report, &recorded.scenario, run->seed) &&
                               repeats(report->session.world, run);
         if (repeated && !run->finished) {
-            page_embed_notice(entry, file, "The recording is unfinished. The page shows a new run of its scenario and seed.");
+            page_embed_notice(
+                entry, file,
+                "The recording is unfinished. The page shows a new run of its scenario and seed.");
         }
-        done = repeated ? add_judged_run(report, entry) : !interrupted() && add_tables(report, entry, recorded.reading);
+        done = repeated ? add_judged_run(report, entry)
+                        : !interrupted() && add_tables(report, entry, recorded.reading);
     }
     page_session_release(&report->session);
     recorded_close(&recorded);
     return done;
+}
+
+/* The reader of a study can open its runs if the page's simulator can run its scenario. */
+static void offer_runs(struct report *report, cJSON *entry)
+{
+    const char *file = cJSON_GetStringValue(cJSON_GetObjectItem(entry, "file"));
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(entry, "text"));
+    const cJSON *array = cJSON_GetObjectItem(entry, "sets");
+    const char **sets = calloc((size_t)cJSON_GetArraySize(array) + 1, sizeof *sets);
+    size_t count = 0;
+    for (const cJSON *set = cJSON_GetArrayItem(array, 0); sets && cJSON_IsString(set);
+         set = set->next) {
+        sets[count++] = set->valuestring;
+    }
+    struct scenario scenario = {0};
+    if (file && text && sets &&
+        scenario_parse(&scenario, file, text, strlen(text), sets, count) == SIM_OK) {
+        page_embed_live(&report->html, entry, &scenario);
+    }
+    scenario_release(&scenario);
+    free(sets);
 }
 
 static bool add_study(struct report *report, struct reading *reading)
@@ -128,14 +161,10 @@ static bool add_study(struct report *report, struct reading *reading)
         return false;
     }
     if (!reading_finished(reading)) {
-        page_embed_notice(entry, reading_file(reading), "The recording is unfinished, so some seeds are missing.");
+        page_embed_notice(entry, reading_file(reading),
+                          "The recording is unfinished, so some seeds are missing.");
     }
-    const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(entry, "text"));
-    struct scenario scenario = {0};
-    if (text && scenario_parse(&scenario, "", text, strlen(text), NULL, 0) == SIM_OK) {
-        page_embed_live(&report->html, entry, &scenario);
-    }
-    scenario_release(&scenario);
+    offer_runs(report, entry);
     return true;
 }
 
@@ -156,7 +185,8 @@ static bool add_file(struct report *report, const char *file)
         fprintf(stderr, "fallacy: %s\n", error);
         return false;
     }
-    const bool done = reading_is_sweep(reading) ? add_study(report, reading) : add_recorded_run(report, file);
+    const bool done =
+        reading_is_sweep(reading) ? add_study(report, reading) : add_recorded_run(report, file);
     reading_close(reading);
     return done;
 }
@@ -184,8 +214,10 @@ int command_report(int argc, char **argv)
         fprintf(stderr, "fallacy report: --out is missing; for example: --out run.html\n");
     } else if (other && output_is_same(out, other)) {
         fprintf(stderr, "fallacy report: --out would replace %s, which --compare reads\n", other);
-    } else if ((report.seed_given || report.sets.count > 0) && !is_scenario(file) && !is_scenario(other)) {
-        fprintf(stderr, "fallacy report: --seed and --set go with a scenario, FILE.json; a recording has its own\n");
+    } else if ((report.seed_given || report.sets.count > 0) && !is_scenario(file) &&
+               !is_scenario(other)) {
+        fprintf(stderr, "fallacy report: --seed and --set go with a scenario, FILE.json; a "
+                        "recording has its own\n");
     } else {
         const bool complete = page_html_open(&report.html, out) && add_file(&report, file) &&
                               (!other || add_file(&report, other));

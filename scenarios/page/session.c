@@ -7,7 +7,7 @@
 #include "scenarios/commands/progress.h"
 #include "sim/world/inspect.h"
 
-#define SNAPSHOT_EVENTS 32768                 /* At least so many lie between two snapshots. */
+#define SNAPSHOT_EVENTS 32768                /* At least so many lie between two snapshots. */
 #define SNAPSHOT_BYTES (UINT64_C(384) << 20) /* Of all together. */
 
 static bool fail(struct page_session *s, const char *problem)
@@ -52,7 +52,8 @@ bool page_session_open(struct page_session *s, struct scenario *scenario, uint64
 static bool restart(struct page_session *s, const struct sim_sink *sink)
 {
     s->before_ns = 0;
-    return runner_begin(&s->runner, &s->scenario->plan, s->seed, sink, &s->world) != RUNNER_IMPOSSIBLE;
+    return runner_begin(&s->runner, &s->scenario->plan, s->seed, sink, &s->world) !=
+           RUNNER_IMPOSSIBLE;
 }
 
 static bool run_until(struct page_session *s, uint64_t before_ns)
@@ -68,7 +69,8 @@ bool page_session_judge(struct page_session *s)
     return restart(s, NULL) && run_until(s, SIM_NEVER);
 }
 
-/* The violated check that the scenario demonstrates, else the earliest one. Bounds have no causes. */
+/* The violated check that the scenario demonstrates, else the earliest one. Bounds have no causes.
+ */
 static const struct sim_plan_check *find_violation(struct page_session *s)
 {
     const struct sim_plan *plan = &s->scenario->plan;
@@ -94,7 +96,8 @@ static bool explain_violation(struct page_session *s, const struct sim_plan_chec
     s->violated = sim_check_name(plan, check->group, check->check);
     cJSON *violation = cJSON_AddObjectToObject(s->capture.trace.head, "violation");
     cJSON_AddStringToObject(violation, "check", s->violated.text);
-    cJSON_AddStringToObject(violation, "summary", sim_check_info(plan, check->group, check->check).summary);
+    cJSON_AddStringToObject(violation, "summary",
+                            sim_check_info(plan, check->group, check->check).summary);
     s->explain = explain_new(plan);
     if (!s->explain) {
         return fail(s, "out of memory");

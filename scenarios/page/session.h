@@ -30,7 +30,8 @@ struct page_session { /* All zero is empty. It must not move while it is in use.
 
 /* Begin a run, and forget the session's previous one, whose scenario must still exist. Borrows the
  * scenario, and lowers its limit of events to PAGE_EVENTS_MAX. */
-SIM_NODISCARD bool page_session_open(struct page_session *session, struct scenario *scenario, uint64_t seed);
+SIM_NODISCARD bool page_session_open(struct page_session *session, struct scenario *scenario,
+                                     uint64_t seed);
 void page_session_release(struct page_session *session);
 
 /* Run to the end without a trace. `world` then has the result. */

@@ -51,7 +51,8 @@ static uint64_t zigzag(uint64_t value)
 
 void page_trace_add_event(struct page_trace *trace, const struct sim_record *r, bool periodic)
 {
-    const bool needs_b = r->kind < SIM_REC_SEND || r->kind > SIM_REC_RETURN || r->kind == SIM_REC_DROP;
+    const bool needs_b =
+        r->kind < SIM_REC_SEND || r->kind > SIM_REC_RETURN || r->kind == SIM_REC_DROP;
     const uint64_t numbers[] = {r->kind + (periodic ? PERIODIC : 0),
                                 r->time_ns - trace->time_ns,
                                 r->node + 1,
@@ -72,7 +73,8 @@ void page_trace_add_operation(struct page_trace *trace, const struct sim_history
                                 row->server + 1,
                                 row->invoke_ns,
                                 row->invoke_ns - row->due_ns,
-                                row->return_ns == SIM_NEVER ? 0 : row->return_ns - row->invoke_ns + 1,
+                                row->return_ns == SIM_NEVER ? 0
+                                                            : row->return_ns - row->invoke_ns + 1,
                                 row->outcome,
                                 row->attempts,
                                 reads + 2u * stale,
@@ -85,7 +87,8 @@ void page_trace_add_operation(struct page_trace *trace, const struct sim_history
 void page_trace_append(struct page_trace *trace, const char *array, cJSON *element)
 {
     cJSON *found = cJSON_GetObjectItemCaseSensitive(trace->head, array);
-    if (!cJSON_AddItemToArray(found ? found : cJSON_AddArrayToObject(trace->head, array), element)) {
+    if (!cJSON_AddItemToArray(found ? found : cJSON_AddArrayToObject(trace->head, array),
+                              element)) {
         cJSON_Delete(element);
         trace->events.out_of_memory = true;
     }
@@ -96,7 +99,8 @@ struct page_bytes page_trace_encode(const struct page_trace *trace)
     struct page_bytes bytes = {0};
     char *head = cJSON_PrintUnformatted(trace->head);
     if (head && !trace->events.out_of_memory && !trace->operations.out_of_memory) {
-        reserve(&bytes, strlen(head) + trace->events.size + trace->operations.size + 3 * NUMBER_BYTES_MAX);
+        reserve(&bytes,
+                strlen(head) + trace->events.size + trace->operations.size + 3 * NUMBER_BYTES_MAX);
         put_counted(&bytes, strlen(head), head, strlen(head));
         put_counted(&bytes, trace->event_count, trace->events.data, trace->events.size);
         put_counted(&bytes, trace->operation_count, trace->operations.data, trace->operations.size);

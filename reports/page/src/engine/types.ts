@@ -94,7 +94,7 @@ export interface RunData {
   nodes: NodeInfo[];
   groups: Group[];
   result: Result;
-  /** The outcome as the command line tells it, the most important sentence first. */
+  /** The outcome as the command line tells it: the scenario's answer, outages, lost data. */
   headline: string[];
   /** Faults and changes of leadership. */
   story: Line[];
@@ -103,11 +103,14 @@ export interface RunData {
   faults: FaultSpan[];
   outages: Outage[];
   messageNames: string[];
+  dropReasons: string[];
   messages: Messages;
   operations: Operation[];
   events: Events;
   /** By node, in order of time; see `clockOffsetNs`. */
   clocks: ClockChange[][];
+  /** From each time on, exactly the node's links to `peers` are cut. */
+  cuts: { timeNs: number; node: number; peers: number[] }[];
   /** The cost of all transport up to each time. */
   cost: { timeNs: number; nanoDollars: number }[];
 }
@@ -225,7 +228,7 @@ export interface Outage extends Span {
 
 export const MessageClass = { data: 0, keepAlive: 1, election: 2, client: 3 } as const;
 export const MessageOutcome = { inFlight: 0, delivered: 1, lost: 2, dropped: 3 } as const;
-/** Bits of `Messages.flags`. `held`: a stream delivered it late, because its link was cut. */
+/** Bits of `Messages.flags`. `held`: its link was cut, or it waited behind a late one. */
 export const MessageFlag = {
   duplicated: 2,
   reordered: 4,
@@ -378,7 +381,12 @@ export interface Inevitable {
 export type WhatIf =
   | { kind: 'drop' | 'duplicate'; message: number }
   | { kind: 'delay'; message: number; delayNs: number }
-  | { kind: 'crash' | 'pause' | 'isolate' | 'disconnect'; node: number; timeNs: number; forNs?: number }
+  | {
+      kind: 'crash' | 'pause' | 'isolate' | 'disconnect';
+      node: number;
+      timeNs: number;
+      forNs?: number;
+    }
   | { kind: 'cut'; node: number; peer: number; timeNs: number; forNs?: number }
   | { kind: 'reseed'; salt: number; timeNs: number };
 

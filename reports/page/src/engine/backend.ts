@@ -1,0 +1,107 @@
+// The work of a worker, which holds one run. remote.ts calls it.
+import { unpack } from './block';
+import { toInevitable, toResult, toRunData } from './run-data';
+import { Simulator } from './simulator';
+import { decodeTrace, type Head } from './trace';
+import { EngineError, type Progress } from './types';
+import { abbreviate } from './words';
+
+export interface Job {
+  module: WebAssembly.Module;
+  text: string;
+  sets: string[];
+}
+
+export type Request = { method: keyof Backend; argument: unknown };
+export type Reply =
+  { progress: Progress } | { value: unknown } | { error: string; problems: string[] };
+
+const PROGRESS_EVERY_MS = 100;
+/** Snapshots wait so long, because the first picture needs the processor. */
+const SNAPSHOT_DELAY_MS = 500;
+const SNAPSHOT_SLICES = 32;
+
+export class Backend {
+  private simulator?: Simulator;
+  private head?: Head;
+
+  constructor(private readonly onProgress: (progress: Progress) => void) {}
+
+  judge(job: Job) {
+    return toResult(this.load(job).judge());
+  }
+
+  run(job: Job) {
+    const opened = this.open(this.load(job).record());
+    setTimeout(() => this.takeSnapshots(opened.data.endNs, 1), SNAPSHOT_DELAY_MS);
+    return opened;
+  }
+
+  async read(block: string) {
+    return this.open(await unpack(block));
+  }
+
+  logs(timeNs: number) {
+    const sample = this.simulator
+      ? { timeNs, logs: this.simulator.seek(timeNs).logs }
+      : this.head?.logSamples?.findLast((candidate) => candidate.timeNs <= timeNs);
+    const logs = sample?.logs ?? [];
+    for (const entry of logs.flatMap((log) => log.entries)) entry.text = abbreviate(entry.text);
+    return { logs, logsAtNs: sample?.timeNs ?? timeNs };
+  }
+
+  /** Without a job: the curve that the trace has. */
+  inevitable(job?: Job) {
+    if (job) this.load(job).record();
+    const curve = job ? this.simulator?.inevitable() : this.head?.inevitable;
+    return curve ? toInevitable(curve) : null;
+  }
+
+  private load({ module, text, sets }: Job): Simulator {
+    this.simulator ??= new Simulator(module, this.onProgress);
+    this.simulator.load(text, sets);
+    return this.simulator;
+  }
+
+  private open(bytes: Uint8Array) {
+    const trace = decodeTrace(bytes);
+    this.head = trace.head;
+    return { data: toRunData(trace), raw: trace.head.result };
+  }
+
+  /** A seek takes the snapshots that it passes. Requests are answered between the slices. */
+  private takeSnapshots(endNs: number, slice: number): void {
+    this.simulator?.seek((endNs * slice) / SNAPSHOT_SLICES);
+    if (slice < SNAPSHOT_SLICES) setTimeout(() => this.takeSnapshots(endNs, slice + 1));
+  }
+}
+
+/** The columns within a value, which move to the other thread without a copy. */
+function buffersOf(value: unknown): ArrayBuffer[] {
+  if (ArrayBuffer.isView(value)) return [value.buffer as ArrayBuffer];
+  return value instanceof Object && !Array.isArray(value)
+    ? Object.values(value).flatMap(buffersOf)
+    : [];
+}
+
+/** Returns the handler of a worker's requests. */
+export function serve(post: (reply: Reply, transfer?: ArrayBuffer[]) => void) {
+  let reportedAt = 0;
+  const backend = new Backend((progress) => {
+    if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
+    reportedAt = performance.now();
+    post({ progress });
+  });
+  return async ({ method, argument }: Request) => {
+    try {
+      const value = await backend[method](argument as never);
+      post({ value }, buffersOf(value));
+    } catch (error) {
+      post(
+        error instanceof EngineError
+          ? { error: error.message, problems: error.problems }
+          : { error: `The run cannot be shown: ${error}.`, problems: [] },
+      );
+    }
+  };
+}

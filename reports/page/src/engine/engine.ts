@@ -1,0 +1,153 @@
+// Finds the source of each run, the simulator or a trace, and gives the run a worker.
+import type { Job } from './backend';
+import { unpack } from './block';
+import { commandLine, fileOfSpec, gradeTask, withExpectation } from './changes';
+import { isOwnRun, type Manifest, type ManifestEntry, readEntries, studiesOf } from './manifest';
+import { writeRecording } from './recording';
+import { Remote, type WorkerLike } from './remote';
+import { messagesInFlight, nodeStates } from './time';
+import type { RawResult } from './trace';
+import {
+  type Engine,
+  EngineError,
+  type LessonStep,
+  type OpenOptions,
+  type Run,
+  type RunData,
+  type RunSpec,
+} from './types';
+import { clean } from './words';
+
+/** What the engine needs of the browser. */
+export interface Host {
+  /** A block of data in base64; empty if the file has none of that name. */
+  block(name: string): string;
+  spawn(): WorkerLike;
+}
+
+export async function createEngine(host: Host): Promise<Engine> {
+  const manifest = new TextDecoder().decode(await unpack(host.block('manifest')));
+  return new PageEngine(host, JSON.parse(manifest));
+}
+
+function noticesOf(entry: ManifestEntry, { result }: RunData): string[] {
+  if (!entry.hash || entry.hash === result.hash) return entry.notices;
+  return [
+    ...entry.notices,
+    `This is not the reported run, whose hash is ${entry.hash}: the page was built from other sources than the program, or the run is not deterministic.`,
+  ];
+}
+
+class PageEngine implements Engine {
+  readonly version;
+  readonly catalogue;
+  readonly runs;
+  readonly studies;
+  private module?: Promise<WebAssembly.Module>;
+  /** All runs without events share one worker. */
+  private judger?: Remote;
+  private judging: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly host: Host,
+    private readonly manifest: Manifest,
+  ) {
+    this.version = manifest.version;
+    this.catalogue = readEntries(manifest);
+    this.runs = this.catalogue.filter((entry) => entry.seed).map((entry) => entry.spec);
+    this.studies = this.catalogue.flatMap(studiesOf);
+  }
+
+  async open(spec: RunSpec, options?: OpenOptions): Promise<Run> {
+    const entry = this.entryOf(spec);
+    const own = entry && isOwnRun(entry, spec) ? entry : undefined;
+    const remote = new Remote(this.host.spawn());
+    try {
+      const job = own?.trace ? undefined : await this.jobOf(spec);
+      const { data, raw } = job
+        ? await remote.call('run', job, options)
+        : await remote.call('read', this.host.block(own?.trace ?? ''), options);
+      if (own) data.notices.push(...noticesOf(own, data));
+      return this.toRun(spec, data, raw, remote, job);
+    } catch (error) {
+      remote.close();
+      throw error;
+    }
+  }
+
+  judge(spec: RunSpec, options?: OpenOptions) {
+    const result = this.judging.then(async () => {
+      options?.signal?.throwIfAborted();
+      if (!this.judger || this.judger.closed) this.judger = new Remote(this.host.spawn());
+      return this.judger.call('judge', await this.jobOf(spec), options);
+    });
+    this.judging = result.catch(() => this.judger?.close()); // A failure may corrupt the instance.
+    return result;
+  }
+
+  async checkTask(step: LessonStep, base: RunSpec, attempt: RunSpec) {
+    const spec = withExpectation(attempt, step);
+    const result = await this.judge(spec);
+    const changes = attempt.sets.filter((set) => !base.sets.includes(set));
+    return gradeTask(step, JSON.parse((await this.jobOf(base)).text), changes, spec, result);
+  }
+
+  private entryOf({ name, text }: RunSpec): ManifestEntry | undefined {
+    if (text !== undefined) return undefined;
+    const entry = this.catalogue.find((candidate) => candidate.name === name);
+    if (!entry) throw new EngineError(`This page has no scenario "${clean(name).slice(0, 100)}".`);
+    return entry;
+  }
+
+  private async jobOf(spec: RunSpec): Promise<Job> {
+    const entry = this.entryOf(spec);
+    if (!this.manifest.recording || (entry && !entry.live)) {
+      const command = commandLine(spec).replace('run', 'report');
+      throw new EngineError(
+        'This run needs code that the page does not have. This command makes a page for it:',
+        [clean(`${command} --out run.html`)],
+      );
+    }
+    this.module ??= unpack(this.host.block('simulator')).then((bytes) =>
+      WebAssembly.compile(bytes),
+    );
+    const seed = spec.seed === undefined ? [] : [`seed=${JSON.stringify(spec.seed)}`];
+    return {
+      module: await this.module,
+      text: entry?.text ?? spec.text ?? '',
+      sets: [...spec.sets, ...seed],
+    };
+  }
+
+  private toRun(spec: RunSpec, data: RunData, result: RawResult, remote: Remote, job?: Job): Run {
+    return {
+      ...data,
+      spec,
+      live: job !== undefined,
+      look: async (timeNs) => ({
+        ...(await remote.call('logs', timeNs)),
+        timeNs,
+        nodes: nodeStates(data, timeNs),
+        inFlight: messagesInFlight(data, timeNs),
+      }),
+      inevitable: async (options) => {
+        if (!job || !data.violation) return remote.call('inevitable', undefined);
+        const other = new Remote(this.host.spawn()); // The run's own worker stays free for `look`.
+        return other.call('inevitable', job, options).finally(() => other.close());
+      },
+      recording: async () => {
+        const { recording: schema, version } = this.manifest;
+        if (!job || !schema) throw new EngineError('Only a run of the page can be recorded.');
+        return writeRecording(schema, {
+          version,
+          file: fileOfSpec(spec),
+          text: job.text,
+          sets: spec.sets,
+          durationNs: data.durationNs,
+          result,
+        });
+      },
+      close: () => remote.close(),
+    };
+  }
+}

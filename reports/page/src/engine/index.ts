@@ -1,0 +1,17 @@
+// All that the views use of the engine. scenarios/page/README.md has a map of its files.
+import { createEngine } from './engine';
+import type { Engine } from './types';
+import EngineWorker from './worker?worker&inline';
+
+export { commandLine, whatIf } from './changes';
+export { clockOffsetNs, firstDifference, stepTime } from './time';
+export * from './types';
+export { clean, describeEvent } from './words';
+
+/** Reads the data that `fallacy report` or `fallacy page` has put into this document. */
+export function loadEngine(): Promise<Engine> {
+  return createEngine({
+    block: (name) => document.getElementById(`fallacy-${name}`)?.textContent ?? '',
+    spawn: () => new EngineWorker(),
+  });
+}

@@ -1,0 +1,200 @@
+// Derives all that the views draw from a trace.
+import { joinMessages } from './messages';
+import { lessonSteps } from './scenario';
+import { faultSpans, roleSpans } from './spans';
+import type { RawInevitable, RawResult, Trace } from './trace';
+import {
+  type ClockChange,
+  EventKind,
+  type Group,
+  type Inevitable,
+  type Line,
+  MessageFlag,
+  type Result,
+  type RunData,
+  type Violation,
+} from './types';
+import { abbreviate } from './words';
+
+/** PAGE_EVENTS_MAX in scenarios/page/trace.h */
+export const EVENTS_MAX = 4e6;
+/** SIM_CHECKS_OF_MEASURES in sim/plan/checks.h */
+const FIRST_BOUND = 1024;
+/** SIM_OUTCOME_INFO in sim/client/history.h */
+const GIVEN_UP = 3;
+const STORY_LINES_MAX = 256;
+
+export function toResult({ seed, hash, events, met, checks, metrics, figures }: RawResult): Result {
+  return {
+    seed,
+    hash,
+    events,
+    met,
+    checks: checks.map(({ name, verdict, expected, met, detail, at_ns, id }) => ({
+      name,
+      verdict,
+      expected,
+      met,
+      detail,
+      atNs: at_ns,
+      bound: id % 65536 >= FIRST_BOUND,
+    })),
+    measures: { ...metrics, ...figures },
+  };
+}
+
+export function toInevitable({ points, certain_from_ns, decisive }: RawInevitable): Inevitable {
+  return {
+    points: points.map((point) => ({
+      timeNs: point.at_ns,
+      share: point.violated / point.branches,
+      low: point.low_ppm / 1e6,
+      high: point.high_ppm / 1e6,
+    })),
+    certainFromNs: certain_from_ns,
+    decisive: decisive && { timeNs: decisive.time_ns, text: decisive.words },
+  };
+}
+
+/** Links events to their operations, and ends those that were given up. */
+function joinOperations({ head, events, operations, sequences }: Trace): void {
+  const open = head.nodes.map((): number[] => []);
+  for (let i = 0, next = 0; i < events.count; i++) {
+    const kind = events.kind[i];
+    if (kind < EventKind.invoke || kind > EventKind.return) continue;
+    const own = open[events.node[i]];
+    if (kind === EventKind.invoke && next < operations.length) own.push(next++);
+    // The sessions of a node that calls other groups may have equal sequence numbers.
+    const place = own.findLastIndex((index) => {
+      const { outcome, endNs } = operations[index];
+      const mayEnd =
+        events.detail[i] === GIVEN_UP ? outcome === 'info' : endNs === events.timeNs[i];
+      return sequences[index] === events.a[i] && (kind !== EventKind.return || mayEnd);
+    });
+    if (place < 0) continue;
+    events.subject[i] = own[place];
+    if (kind === EventKind.return) operations[own.splice(place, 1)[0]].endNs = events.timeNs[i];
+  }
+}
+
+function clockChanges({ head, events }: Trace): ClockChange[][] {
+  const clocks = head.nodes.map(({ offsetNs = 0, driftPpb = 0 }) => [
+    { timeNs: 0, offsetNs, driftPpb },
+  ]);
+  for (
+    let i = events.kind.indexOf(EventKind.clock);
+    i >= 0;
+    i = events.kind.indexOf(EventKind.clock, i + 1)
+  ) {
+    clocks[events.node[i]].push({
+      timeNs: events.timeNs[i],
+      offsetNs: events.a[i],
+      driftPpb: events.b[i],
+    });
+  }
+  return clocks;
+}
+
+function findViolation({ head, events }: Trace, result: Result): Violation | null {
+  const check = head.violation
+    ? result.checks.find(({ name }) => name === head.violation?.check)
+    : result.checks
+        .filter(({ bound, verdict }) => !bound && verdict === 'violated')
+        .sort((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0))[0];
+  if (!check) return null;
+  const timeNs = check.atNs ?? 0;
+  const lines = head.violation?.causes ?? [
+    { timeNs, node: -1, text: `${check.name} is violated`, deliveries: [] },
+  ];
+  const causes = lines.map((line) => ({
+    // A check that runs at the end reports a violation that was complete earlier.
+    timeNs: Math.min(line.timeNs, timeNs),
+    node: line.node,
+    text: abbreviate(line.text),
+    messages: line.timeNs > timeNs ? [] : line.deliveries.map((event) => events.subject[event - 1]),
+  }));
+  return {
+    check: check.name,
+    summary: head.violation?.summary ?? '',
+    detail: abbreviate(check.detail),
+    timeNs,
+    node: causes.at(-1)?.node ?? -1,
+    causes,
+  };
+}
+
+/** For recordings, which have no story. */
+function storyOfSpans({ roles, faults, nodes }: RunData): Line[] {
+  const names = (numbers: number[]) => numbers.map((node) => nodes[node].name).join(', ');
+  return [
+    ...roles
+      .filter(({ role }) => role === 'leader')
+      .map(({ fromNs, node }) => ({ timeNs: fromNs, text: `${names([node])} becomes leader` })),
+    ...faults.map((fault) => ({
+      timeNs: fault.fromNs,
+      text: `${fault.kind} begins: ${names(fault.nodes)}`,
+    })),
+  ]
+    .sort((a, b) => a.timeNs - b.timeNs)
+    .slice(0, STORY_LINES_MAX);
+}
+
+const EMPTY_GROUP: Omit<Group, 'name' | 'kind'> = {
+  streams: false,
+  path: '',
+  settings: [],
+  bugs: [],
+  facts: [],
+  tells: [],
+  timers: [],
+};
+
+export function toRunData(trace: Trace): RunData {
+  const { head, events, operations, endNs } = trace;
+  const { title = '', why = '', lesson = '', source = '' } = head.scenario;
+  const result = toResult(head.result);
+  const { messages, messageNames } = joinMessages(trace);
+  const violation = findViolation(trace, result);
+  for (const row of violation?.causes.flatMap((cause) => cause.messages) ?? [])
+    messages.flags[row] |= MessageFlag.causal;
+  joinOperations(trace);
+  const run: RunData = {
+    title,
+    why,
+    lesson,
+    source,
+    scenario: JSON.stringify({ ...head.scenario, $schema: undefined, seed: result.seed }, null, 2),
+    steps: lessonSteps(head.scenario),
+    durationNs: head.durationNs,
+    endNs,
+    notices:
+      events.count > EVENTS_MAX
+        ? [
+            `The page cuts a run short after ${EVENTS_MAX / 1e6} million events. The command line can run it to its end.`,
+          ]
+        : [],
+    nodes: head.nodes.map(({ name, zone, group }) => ({
+      name,
+      zone,
+      group,
+      client: head.groups[group].kind === 'client',
+    })),
+    groups: head.groups.map((group) => ({ ...EMPTY_GROUP, ...group })),
+    result,
+    headline: head.headline?.split('\n').filter(Boolean) ?? [],
+    story: [],
+    violation,
+    roles: roleSpans(trace),
+    faults: faultSpans(trace),
+    outages: head.outages,
+    messageNames,
+    dropReasons: head.dropReasons,
+    messages,
+    operations,
+    events,
+    clocks: clockChanges(trace),
+    cuts: head.cuts ?? [],
+    cost: head.cost ?? [],
+  };
+  return { ...run, story: head.story ?? storyOfSpans(run) };
+}

@@ -1,0 +1,78 @@
+// The parts of a scenario that the page reads itself; scenarios/FORMAT.md has all.
+import type { LessonStep } from './types';
+
+type Changes = Record<string, unknown>;
+
+interface Step extends Partial<Record<LessonStep['kind'], string>> {
+  at?: string;
+  for?: string;
+  choices?: string[];
+  correct?: number;
+  because?: string;
+  set?: Changes;
+  solution?: Changes;
+  knobs?: Record<string, unknown[]>;
+  faults?: number;
+  expect?: LessonStep['expect'];
+}
+
+export interface Scenario {
+  title?: string;
+  why?: string;
+  lesson?: string;
+  source?: string;
+  steps?: Step[];
+  faults?: unknown[];
+  fates?: unknown[];
+}
+
+const STEP_KINDS = ['predict', 'run', 'see', 'change', 'task'] as const;
+const UNITS_NS: Record<string, number> = {
+  ns: 1,
+  us: 1e3,
+  ms: 1e6,
+  s: 1e9,
+  min: 6e10,
+  h: 3.6e12,
+  d: 8.64e13,
+};
+
+function parseDuration(text: string | undefined): number | null {
+  const match = text?.match(/^([\d.]+)([a-z]+)$/);
+  return match ? Math.round(Number(match[1]) * UNITS_NS[match[2]]) : null;
+}
+
+/** Exact to the nanosecond: "2.5s". */
+export function formatDuration(ns: number): string {
+  return `${(Math.floor(ns) / 1e9).toFixed(9).replace(/\.?0+$/, '')}s`;
+}
+
+/** A value as `--set` takes it. A text needs quotes only if it would be read as JSON. */
+function formatValue(value: unknown): string {
+  const plain = typeof value === 'string' && !/^(true|false|null|[-\d.e]+|["[{].*)$/.test(value);
+  return plain ? value : JSON.stringify(value);
+}
+
+export function lessonSteps(scenario: Scenario): LessonStep[] {
+  return (scenario.steps ?? []).map((step) => {
+    const kind = STEP_KINDS.find((key) => key in step) ?? 'run';
+    return {
+      kind,
+      text: step[kind] ?? '',
+      atNs: parseDuration(step.at),
+      forNs: parseDuration(step.for),
+      choices: step.choices ?? [],
+      correct: (step.correct ?? 0) - 1,
+      because: step.because ?? '',
+      sets: Object.entries(step.set ?? step.solution ?? {}).map(
+        ([path, value]) => `${path}=${formatValue(value)}`,
+      ),
+      knobs: Object.entries(step.knobs ?? {}).map(([path, values]) => ({
+        path,
+        values: values.map(formatValue),
+      })),
+      faults: step.faults ?? 0,
+      expect: step.expect ?? {},
+    };
+  });
+}

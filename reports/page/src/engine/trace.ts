@@ -1,0 +1,221 @@
+// Decodes a trace; scenarios/page/trace.h defines the format.
+import type { Scenario } from './scenario';
+import {
+  type Check,
+  EngineError,
+  EventKind,
+  type Events,
+  type Group,
+  type Line,
+  type Log,
+  type Operation,
+  type Outage,
+  type RunData,
+} from './types';
+import { abbreviate, clean } from './words';
+
+/** The object of `run --json`, with the additions of page_describe_result(). */
+export interface RawResult {
+  seed: string;
+  hash: string;
+  events: number;
+  simulated_ns: number;
+  met: boolean;
+  /** `id` is 65536 * the group + the check's number. */
+  checks: (Omit<Check, 'atNs' | 'bound'> & {
+    id: number;
+    at_ns: number | null;
+    event: number | null;
+    exercised: number;
+  })[];
+  metrics: Record<string, number>;
+  figures?: Record<string, number>;
+  checkpoints?: string[];
+}
+
+/** The object of `explain --inevitable --json`. */
+export interface RawInevitable {
+  points: {
+    at_ns: number;
+    branches: number;
+    violated: number;
+    low_ppm: number;
+    high_ppm: number;
+  }[];
+  certain_from_ns: number | null;
+  decisive: { time_ns: number; words: string } | null;
+}
+
+/** Optional members are missing if they are empty, or if the trace comes from a recording. */
+export interface Head {
+  scenario: Scenario;
+  durationNs: number;
+  result: RawResult;
+  nodes: { name: string; zone: string; group: number; offsetNs?: number; driftPpb?: number }[];
+  groups: (Partial<Group> & {
+    name: string;
+    kind: string;
+    messages: { id: number; name: string }[];
+  })[];
+  faultKinds: { name: string; lasts: boolean }[];
+  dropReasons: string[];
+  /** sim/drawing.h, by the name of the kind. */
+  drawings: { name: string; election: string[]; keepAlive: string[]; periodic: string[] }[];
+  outages: Outage[];
+  /** A sentence on each line. */
+  headline?: string;
+  story?: Line[];
+  /** Events count from 1, here and in `faultTexts`. */
+  violation?: {
+    check: string;
+    summary?: string;
+    causes?: (Line & { node: number; deliveries: number[] })[];
+  };
+  faultTexts?: { event: number; text: string }[];
+  cuts?: RunData['cuts'];
+  /** With term -1 the node stops leading. */
+  partitionLeaders?: {
+    timeNs: number;
+    node: number;
+    partition: number;
+    scope: string;
+    term: number;
+  }[];
+  cost?: RunData['cost'];
+  logSamples?: { timeNs: number; logs: Log[] }[];
+  inevitable?: RawInevitable;
+}
+
+export interface Trace {
+  head: Head;
+  events: Events;
+  /** By event: a timer sent this message, or it answers such a message. */
+  periodic: Uint8Array;
+  operations: Operation[];
+  /** By operation: its number in its session. */
+  sequences: number[];
+  endNs: number;
+}
+
+const PERIODIC = 32;
+const OUTCOMES = ['open', 'ok', 'fail', 'info'] as const;
+const decoder = new TextDecoder();
+
+function damaged(): EngineError {
+  return new EngineError('The trace in this file is damaged.');
+}
+
+class Reader {
+  private at = 0;
+
+  constructor(private readonly bytes: Uint8Array) {}
+
+  number(): number {
+    const first = this.bytes[this.at++];
+    if (first < 128) return first;
+    let value = first & 127;
+    for (let weight = 128; this.at < this.bytes.length; weight *= 128) {
+      const byte = this.bytes[this.at++];
+      value += (byte & 127) * weight;
+      if (byte < 128) return value;
+    }
+    throw damaged();
+  }
+
+  signed(): number {
+    const negative = this.bytes[this.at] & 1;
+    const value = this.number();
+    return negative ? -(value + 1) / 2 : value / 2;
+  }
+
+  /** A number of items, each of at least one byte. */
+  count(): number {
+    const count = this.number();
+    if (count > this.bytes.length - this.at) throw damaged();
+    return count;
+  }
+
+  text(): string {
+    const length = this.count();
+    this.at += length;
+    return decoder.decode(this.bytes.subarray(this.at - length, this.at));
+  }
+}
+
+export function parseCleaned<T>(json: string): T {
+  return JSON.parse(json, (_, value) => (typeof value === 'string' ? clean(value) : value));
+}
+
+function readEvents(reader: Reader, nodeCount: number) {
+  const count = reader.count();
+  const periodic = new Uint8Array(count);
+  const events: Events = {
+    count,
+    timeNs: new Float64Array(count),
+    kind: new Uint8Array(count),
+    node: new Int16Array(count),
+    peer: new Int16Array(count),
+    detail: new Uint16Array(count),
+    size: new Uint32Array(count),
+    a: new Float64Array(count),
+    b: new Float64Array(count),
+    subject: new Int32Array(count).fill(-1),
+  };
+  const { timeNs, kind, node, peer, detail, size, a, b } = events;
+  for (let i = 0, nowNs = 0; i < count; i++) {
+    const first = reader.number();
+    kind[i] = first & ~PERIODIC;
+    periodic[i] = first & PERIODIC;
+    nowNs += reader.number();
+    timeNs[i] = nowNs;
+    node[i] = reader.number() - 1;
+    peer[i] = reader.number() - 1;
+    detail[i] = reader.number();
+    size[i] = reader.number();
+    a[i] = reader.signed();
+    b[i] = reader.signed();
+    if (kind[i] === EventKind.setting) peer[i] = -1; // It is an administrator, not a node.
+    if (node[i] >= nodeCount || peer[i] >= nodeCount) throw damaged();
+  }
+  return { events, periodic };
+}
+
+function readOperations(reader: Reader, nodeCount: number, endNs: number) {
+  const operations: Operation[] = [];
+  const sequences: number[] = [];
+  for (let left = reader.count(); left > 0; left--) {
+    const client = reader.number();
+    const server = reader.number() - 1;
+    const invokeNs = reader.number();
+    const dueNs = invokeNs - reader.number();
+    const tookNs = reader.number() - 1;
+    const outcome = OUTCOMES[reader.number()];
+    const attempts = reader.number();
+    const flags = reader.number();
+    sequences.push(reader.number());
+    const text = abbreviate(clean(reader.text()));
+    if (client >= nodeCount || server >= nodeCount || !outcome) throw damaged();
+    operations.push({
+      client,
+      server,
+      dueNs,
+      invokeNs,
+      endNs: tookNs < 0 ? endNs : invokeNs + tookNs,
+      outcome,
+      attempts,
+      name: text.split(/[ :]/, 1)[0],
+      reads: (flags & 1) !== 0,
+      stale: (flags & 2) !== 0,
+      text,
+    });
+  }
+  return { operations, sequences };
+}
+
+export function decodeTrace(bytes: Uint8Array): Trace {
+  const reader = new Reader(bytes);
+  const head = parseCleaned<Head>(reader.text());
+  const { events, periodic } = readEvents(reader, head.nodes.length);
+  const endNs = Math.max(head.result.simulated_ns, events.timeNs.at(-1) ?? 0);
+  return { head, events, periodic, endNs, ...readOperations(reader, head.nodes.length, endNs) };
+}

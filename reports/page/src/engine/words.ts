@@ -1,0 +1,99 @@
+// Texts for the reader.
+import { EventKind, type Group, type RunData } from './types';
+
+/** Replaces the characters that could hide or reorder the text around them. */
+export function clean(text: string): string {
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '\ufffd');
+}
+
+/** A workload writes 2^32 * client + sequence. This shows the third value of client 1 as "1.3". */
+export function abbreviate(text: string): string {
+  return text.replace(/\b\d{10,13}\b/g, (digits) => {
+    const sequence = Number(digits) % 2 ** 32;
+    return sequence < 1e6 ? `${Math.floor(Number(digits) / 2 ** 32)}.${sequence}` : digits;
+  });
+}
+
+export function factValue(run: RunData, fact: Group['facts'][number], value: number): string {
+  return fact.isNode ? (run.nodes[value]?.name ?? 'none') : (fact.values[value] ?? `${value}`);
+}
+
+/** A tell has a record for each pair of its fields. */
+function describeTell({ events }: RunData, group: Group, i: number): string {
+  const { name = 'something', fields = [] } = group.tells[events.detail[i]] ?? {};
+  const first = i - events.size[i] / 2;
+  const values = fields.map(
+    (field, k) => `${field} ${(k % 2 ? events.b : events.a)[first + (k >> 1)]}`,
+  );
+  return `reports ${name} ${abbreviate(values.join(', '))}`.trimEnd();
+}
+
+const OUTCOMES = { open: 'waits for', ok: 'completes', fail: 'fails to', info: 'gives up on' };
+
+/** What the event's node does. */
+function predicate(run: RunData, group: Group, i: number): string {
+  const { kind, detail, subject, a, b } = run.events;
+  const peer = run.nodes[run.events.peer[i]]?.name;
+  const message = run.messageNames[run.messages.name[subject[i]]] ?? 'a message';
+  const { text = 'an operation', outcome = 'ok' } = run.operations[subject[i]] ?? {};
+  const request = text.split(':')[0];
+  const fact = group.facts[detail[i]];
+  switch (kind[i]) {
+    case EventKind.boot:
+      return 'starts';
+    case EventKind.crash:
+      return b[i] ? `crashes and loses ${b[i]} of its unsynced writes` : 'crashes';
+    case EventKind.pause:
+      return 'is paused';
+    case EventKind.resume:
+      return 'resumes';
+    case EventKind.leave:
+      return 'stops cleanly';
+    case EventKind.send:
+      return `sends ${message} to ${peer}`;
+    case EventKind.deliver:
+      return `receives ${message} from ${peer}`;
+    case EventKind.drop:
+      return `does not receive ${message} from ${peer} (${run.dropReasons[b[i]]})`;
+    case EventKind.timer:
+      return `handles its timer ${group.timers[detail[i]] ?? detail[i]}`;
+    case EventKind.write:
+      return `writes record ${a[i]} of file ${detail[i]}`;
+    case EventKind.sync:
+      return 'begins to sync its disk';
+    case EventKind.synced:
+      return detail[i] ? 'fails to sync its disk' : 'has synced its disk';
+    case EventKind.invoke:
+      return `begins ${request}`;
+    case EventKind.attempt:
+      return `asks ${peer} for ${request}`;
+    case EventKind.return:
+      return `${OUTCOMES[outcome]} ${text}`;
+    case EventKind.fact:
+      return fact ? `now has ${fact.name} ${factValue(run, fact, a[i])}` : 'changes a fact';
+    case EventKind.clock:
+      return `now has a clock offset of ${(a[i] / 1e6).toFixed(3)} ms`;
+    case EventKind.setting:
+      return `gets a new ${group.settings[detail[i]]?.name ?? 'setting'}`;
+    default:
+      return describeTell(run, group, i);
+  }
+}
+
+/** "n1 sends request_vote to n2" */
+export function describeEvent(run: RunData, i: number): string {
+  const { kind, subject, timeNs, a, b } = run.events;
+  const node = run.nodes[run.events.node[i]];
+  if (kind[i] === EventKind.fault) {
+    const text = run.faults[subject[i]]?.text ?? 'a fault';
+    if (a[i] < 0) return `faults end for ${node?.name}`;
+    return b[i] ? text : `end of ${text}`;
+  }
+  if (kind[i] === EventKind.violation || !node) {
+    const names = run.result.checks
+      .filter(({ atNs }) => atNs === timeNs[i])
+      .map(({ name }) => name);
+    return `violation of ${names.join(', ') || 'a check'}`;
+  }
+  return `${node.name} ${predicate(run, run.groups[node.group], i)}`;
+}
