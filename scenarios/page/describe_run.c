@@ -141,11 +141,10 @@ static void add_outages(cJSON *head, const struct sim_world *world)
 {
     size_t count;
     const struct sim_outage *outages = sim_world_outages(world, &count);
-    const uint64_t min_ns = sim_world_outage_min_ns(world);
     cJSON *array = cJSON_AddArrayToObject(head, "outages");
     for (size_t i = 0; i < count; i++) {
         const struct sim_outage *o = &outages[i];
-        if (o->zone == SIM_NOBODY && o->until_ns - o->from_ns >= min_ns) {
+        if (o->clients.scope != SIM_OF_ZONE && o->clients.scope != SIM_OF_WORKLOAD) {
             cJSON *row = page_add_row(array);
             result_json_u64(row, "fromNs", o->from_ns);
             result_json_u64(row, "untilNs", o->until_ns);

@@ -102,7 +102,7 @@ static const char groups_sql[] = WITH_GROUPS
 
 static const char outages_sql[] = WITH_GROUPS
     "select from_ns fromNs, until_ns untilNs, number 'group', what = 'reads' as 'reads?' "
-    "from outage join g using (node_group) where zone is null order by outage";
+    "from outage join g using (node_group) where coalesce(zone, workload) is null order by outage";
 
 static const char events_sql[] =
     "select time_ns, kind, coalesce(node, -1), coalesce(peer, -1), detail, size_bytes, a, b "

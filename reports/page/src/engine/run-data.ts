@@ -24,7 +24,7 @@ const FIRST_BOUND = 1024;
 const GIVEN_UP = 3;
 const STORY_LINES_MAX = 256;
 
-export function toResult({ seed, hash, events, met, checks, metrics, figures }: RawResult): Result {
+export function toResult({ seed, hash, events, met, checks, metrics }: RawResult): Result {
   return {
     seed,
     hash,
@@ -39,7 +39,9 @@ export function toResult({ seed, hash, events, met, checks, metrics, figures }: 
       atNs: at_ns,
       bound: id % 65536 >= FIRST_BOUND,
     })),
-    measures: { ...metrics, ...figures },
+    measures: Object.fromEntries(
+      Object.entries(metrics).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+    ),
   };
 }
 

@@ -28,8 +28,7 @@ export interface RawResult {
     event: number | null;
     exercised: number;
   })[];
-  metrics: Record<string, number>;
-  figures?: Record<string, number>;
+  metrics: Record<string, number | null>;
   checkpoints?: string[];
 }
 

@@ -159,7 +159,7 @@ export interface Result {
   events: number;
   met: boolean;
   checks: Check[];
-  /** Measures and figures by their names, which end in their units: "latency_p99_ns". */
+  /** By names that end in their units: "latency_p99_ns". What was not measured is missing. */
   measures: Record<string, number>;
 }
 
