@@ -12,17 +12,15 @@ struct part {
 
 /* The data that identifies the sweep of a part. */
 static const char identity[] =
-    "select r.program_version || char(10) || r.scenario_text || char(10) || s.first_seed || '..' "
-    "|| "
-    "s.last_seed || coalesce((select group_concat(assignment, char(10)) from (select assignment "
-    "from "
-    "%s.scenario_set order by position)), '') || coalesce((select group_concat(digest) from "
-    "%s.plugin), '') from %s.recording r, %s.sweep s";
+    "select r.program_version || char(10) || r.scenario_text || char(10) "
+    "|| s.first_seed || '..' || s.last_seed || coalesce((select group_concat(assignment, char(10)) "
+    "from (select assignment from %s.scenario_set order by position)), '') "
+    "|| coalesce((select group_concat(digest) from %s.plugin), '') from %s.recording r, %s.sweep s";
 
 static const char conflict[] =
-    "select printf('seed %u: %s has the hash %s, an earlier part %s. The same run went differently "
-    "on "
-    "two machines', p.seed, ?, coalesce(p.hash, 'none'), coalesce(r.hash, 'none')) from part.run p "
+    "select printf('seed %u: %s has the hash %s, an earlier part %s. "
+    "The same run went differently on two machines', "
+    "p.seed, ?, coalesce(p.hash, 'none'), coalesce(r.hash, 'none')) from part.run p "
     "join main.run r on r.seed = p.seed where p.hash is not r.hash limit 1";
 
 static enum sim_status fail(sqlite3 *db, const char *file, char *error, size_t error_bytes)
@@ -69,11 +67,13 @@ static enum sim_status check_part(struct part *part, char *error, size_t error_b
     if (!reading) {
         return SIM_EINVAL;
     }
-    const bool sweep = reading_is_sweep(reading);
+    const bool lab = reading_number(reading, "select count(*) from cell", 0) > 0;
+    const bool sweep = reading_is_sweep(reading) && !lab;
     part->first_seed = reading_number(reading, "select min(seed) from run", 0);
     reading_close(reading);
     if (!sweep) {
-        snprintf(error, error_bytes, "%s holds a single run, not a part of a sweep", part->file);
+        snprintf(error, error_bytes, "%s holds %s, not a part of a sweep", part->file,
+                 lab ? "a lab" : "a single run");
     }
     return sweep ? SIM_OK : SIM_EINVAL;
 }
@@ -112,11 +112,12 @@ static enum sim_status add_part(sqlite3 *db, const char *file, char *error, size
         return fail(db, file, error, error_bytes);
     }
     enum sim_status status = compare_part(db, file, error, error_bytes);
-    if (status == SIM_OK && !execute(db, "begin;"
-                                         "insert or ignore into run select * from part.run;"
-                                         "insert or ignore into verdict select * from part.verdict;"
-                                         "insert or ignore into metric select * from part.metric;"
-                                         "commit")) {
+    if (status == SIM_OK &&
+        !execute(db, "begin;"
+                     "insert or ignore into run select * from part.run;"
+                     "insert or ignore into verdict select * from part.verdict;"
+                     "insert or ignore into measured select * from part.measured;"
+                     "commit")) {
         status = fail(db, file, error, error_bytes);
     }
     (void)execute(db, "detach part");
@@ -134,22 +135,32 @@ static uint64_t number(sqlite3 *db, const char *sql)
     return value;
 }
 
-/* Count the missing seeds, and find the first and the last one. */
-static void find_missing(sqlite3 *db, struct merge *merge)
+static const char gaps[] =
+    "with edge(seed) as (select seed from run union all select first_seed - 1 from sweep "
+    "union all select last_seed + 1 from sweep), "
+    "gap as (select seed + 1 as a, lead(seed) over (order by seed) - 1 as b from edge) "
+    "select group_concat(printf(iif(a = b, '%u', '%u..%u'), a, b), ', ') "
+    "|| iif(count(*) = 20, ', ...', '') from (select * from gap where a <= b limit 20)";
+
+static const char never_violated[] =
+    "select count(*) from verdict v where seed = (select min(seed) from verdict) "
+    "and expected_id = -1 and not exists (select 1 from verdict w where w.check_id = v.check_id "
+    "and w.verdict_id = (select id from name where what = 'verdict' and text = 'violated'))";
+
+static void sum_up(sqlite3 *db, struct merge *merge)
 {
     merge->seeds = number(db, "select count(*) from run");
     const uint64_t all = number(db, "select last_seed - first_seed + 1 from sweep");
     merge->missing = all - merge->seeds;
     if (merge->missing > 0) {
-        merge->first_missing = number(
-            db, "select min(s) from (select first_seed as s from sweep union all select seed + 1 "
-                "from run) where s not in (select seed from run) and s <= (select last_seed "
-                "from sweep)");
-        merge->last_missing = number(
-            db, "select max(s) from (select last_seed as s from sweep union all select seed - 1 "
-                "from run) where s not in (select seed from run) and s >= (select first_seed "
-                "from sweep)");
+        char *text = ask(db, gaps, NULL);
+        snprintf(merge->gaps, sizeof merge->gaps, "%s", text ? text : "");
+        sqlite3_free(text);
+    } else {
+        merge->never_violated = number(db, never_violated);
     }
+    merge->failed = number(db, "select count(*) from run where not met");
+    merge->has_over_seeds = number(db, "select count(*) from over_seeds") > 0;
     (void)execute(db, merge->missing ? "update recording set state = 'unfinished'"
                                      : "update recording set state = 'finished'");
 }
@@ -209,7 +220,7 @@ static enum sim_status merge_sorted(struct merge *merge, const char *file, const
         status = add_part(db, parts[i].file, error, error_bytes);
     }
     if (status == SIM_OK) {
-        find_missing(db, merge);
+        sum_up(db, merge);
     }
     sqlite3_close(db);
     return status;
@@ -232,6 +243,17 @@ enum sim_status merge_parts(struct merge *merge, const char *file, const char *c
     return status;
 }
 
+bool merge_set_over_seeds(const char *file, const char *expected, const char *value, bool met)
+{
+    sqlite3 *db = NULL;
+    char *sql = sqlite3_mprintf("insert or replace into over_seeds values (%Q, %Q, %d)", expected,
+                                value, met);
+    const bool stored = sql && sqlite3_open(file, &db) == SQLITE_OK && execute(db, sql);
+    sqlite3_free(sql);
+    sqlite3_close(db);
+    return stored;
+}
+
 uint64_t merge_count_lost(const char *merged, const char *older)
 {
     sqlite3 *db = NULL;
@@ -239,9 +261,11 @@ uint64_t merge_count_lost(const char *merged, const char *older)
     char *lost = NULL;
     if (attach && sqlite3_open_v2(older, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
         sqlite3_exec(db, attach, NULL, NULL, NULL) == SQLITE_OK) {
-        lost =
-            ask(db, "select count(*) from main.run where seed not in (select seed from merged.run)",
-                NULL);
+        lost = ask(db,
+                   "select count(*) + (select count(*) from main.cell_measured) from main.run r "
+                   "where wall_ns is not null or not exists "
+                   "(select 1 from merged.run m where m.seed = r.seed and m.hash is r.hash)",
+                   NULL);
     }
     const uint64_t count = lost ? strtoull(lost, NULL, 10) : 0;
     sqlite3_free(lost);

@@ -5,10 +5,12 @@
 #include "reports/reading.h"
 
 struct merge {
-    uint64_t seeds;   /* Seeds in the result, */
-    uint64_t missing; /* and seeds of the sweep that are in no part. */
-    uint64_t first_missing;
-    uint64_t last_missing;
+    uint64_t seeds;          /* Seeds in the result, */
+    uint64_t missing;        /* and seeds of the sweep that are in no part. */
+    char gaps[1024];         /* The first ranges of missing seeds: "1..4, 9". */
+    uint64_t failed;         /* Seeds that did not meet their expectations. */
+    uint64_t never_violated; /* Checks that some seed was expected to violate. */
+    bool has_over_seeds;     /* The scenario has `expect_over_seeds`. */
 };
 
 /* Make `file`, which must not exist, from the parts: recordings of sweeps, of the same scenario,
@@ -18,6 +20,10 @@ struct merge {
 SIM_NODISCARD enum sim_status merge_parts(struct merge *merge, const char *file,
                                           const char *const *parts, size_t part_count, char *error,
                                           size_t error_bytes);
+
+/* Store the result of an expectation over all seeds. False if the file cannot be written. */
+SIM_NODISCARD bool merge_set_over_seeds(const char *file, const char *expected, const char *value,
+                                        bool met);
 
 /* The number of runs in the older file that the merged one lacks. 0 if it is no recording. */
 uint64_t merge_count_lost(const char *merged, const char *older);

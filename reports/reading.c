@@ -175,6 +175,22 @@ static bool open_database(struct reading *reading, char *error, size_t error_byt
     return true;
 }
 
+/* In SQL: plain_name(METRIC) is its name without the unit, in_unit(METRIC, VALUE) the value in
+ * words. */
+static void say_measure(sqlite3_context *context, int count, sqlite3_value **arguments)
+{
+    const char *name = (const char *)sqlite3_value_text(arguments[0]);
+    char text[32];
+    size_t length;
+    const uint32_t unit = sim_measure_unit(name ? name : "", &length);
+    if (count == 1) {
+        sqlite3_result_text(context, name, (int)length, SQLITE_TRANSIENT);
+    } else {
+        sim_measure_text((uint64_t)sqlite3_value_int64(arguments[1]), unit, text);
+        sqlite3_result_text(context, text, -1, SQLITE_TRANSIENT);
+    }
+}
+
 struct reading *reading_open(const char *file, char *error, size_t error_bytes)
 {
     struct reading *reading = calloc(1, sizeof *reading);
@@ -189,6 +205,9 @@ struct reading *reading_open(const char *file, char *error, size_t error_bytes)
         return NULL;
     }
     sqlite3_exec(reading->db, "pragma query_only = 1", NULL, NULL, NULL);
+    sqlite3_create_function(reading->db, "plain_name", 1, SQLITE_UTF8, NULL, say_measure, NULL,
+                            NULL);
+    sqlite3_create_function(reading->db, "in_unit", 2, SQLITE_UTF8, NULL, say_measure, NULL, NULL);
     return reading;
 }
 
@@ -375,10 +394,15 @@ const struct reading_run *reading_run(struct reading *reading, char *error, size
                  reading->file);
         return NULL;
     }
+    return reading_origin(reading, error, error_bytes);
+}
+
+const struct reading_run *reading_origin(struct reading *reading, char *error, size_t error_bytes)
+{
     if (!reading->loaded) {
         if (!load_identity(reading, error, error_bytes) ||
-            !load_outcome(reading, error, error_bytes) || !load_sets(reading, error, error_bytes) ||
-            !load_plugins(reading, error, error_bytes) ||
+            (!reading->sweep && !load_outcome(reading, error, error_bytes)) ||
+            !load_sets(reading, error, error_bytes) || !load_plugins(reading, error, error_bytes) ||
             !load_checkpoints(reading, error, error_bytes)) {
             return NULL;
         }

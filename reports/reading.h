@@ -40,6 +40,10 @@ struct reading_run {
 SIM_NODISCARD const struct reading_run *reading_run(struct reading *reading, char *error,
                                                     size_t error_bytes);
 
+/* The same of a run or a sweep; of a sweep only the member `run` is set. */
+SIM_NODISCARD const struct reading_run *reading_origin(struct reading *reading, char *error,
+                                                       size_t error_bytes);
+
 /* A statement on the recording's tables and views, for the caller to step and finalise. NULL
  * if the file is damaged or has no such table, with a sentence in `error`. */
 SIM_NODISCARD sqlite3_stmt *reading_query(struct reading *reading, const char *sql, char *error,

@@ -206,7 +206,7 @@ static void prepare_outcomes(struct recording *recording)
     recording->add_verdict = recording_prepare(
         recording, "insert or replace into verdict values (?, ?, ?, ?, ?, ?, ?, ?)");
     recording->add_metric =
-        recording_prepare(recording, "insert or replace into metric values (?, ?, ?)");
+        recording_prepare(recording, "insert or replace into measured values (?, ?)");
 }
 
 static enum sim_status begin(struct recording *recording, const struct recording_run *run,
@@ -290,20 +290,45 @@ void recording_add_cell(struct recording *recording, uint32_t cell, const char *
     sqlite3_finalize(add);
 }
 
+void recording_add_over_seeds(struct recording *recording, const char *expected, const char *value,
+                              bool met)
+{
+    sqlite3_stmt *add =
+        recording_prepare(recording, "insert or replace into over_seeds values (?, ?, ?)");
+    recording_row(recording, add, "tTo", expected, value, *value != '\0', (int64_t)met);
+    sqlite3_finalize(add);
+}
+
+/* The measures of the plan as a JSON array, for sqlite3_free(). NULL: the recording has failed. */
+static char *vector_of(struct recording *recording, const uint64_t *values)
+{
+    sqlite3_str *text = sqlite3_str_new(NULL);
+    for (size_t i = 0, count = sim_measure_count(recording->plan); i < count; i++) {
+        sqlite3_str_appendchar(text, 1, i ? ',' : '[');
+        sqlite3_str_appendf(text, values[i] == SIM_UNMEASURED ? "null" : "%lld",
+                            (long long)values[i]);
+    }
+    sqlite3_str_appendchar(text, 1, ']');
+    char *vector = sqlite3_str_finish(text);
+    if (!vector) {
+        (void)recording_fail(recording, "out of memory");
+    }
+    return vector;
+}
+
 void recording_add_cell_measures(struct recording *recording, uint32_t cell, uint64_t seed,
                                  const uint64_t *measures)
 {
     if (!recording->add_cell_metric) {
         recording->add_cell_metric =
-            recording_prepare(recording, "insert or replace into cell_metric values (?, ?, ?, ?)");
+            recording_prepare(recording, "insert or replace into cell_measured values (?, ?, ?)");
     }
-    /* Groups and zones may differ from cell to cell, so only the measures of whole runs. */
-    for (size_t i = 0; i < sim_metric_count; i++) {
-        if (measures[i] > 0) {
-            recording_row(recording, recording->add_cell_metric, "iiii", (int64_t)cell,
-                          (int64_t)seed, (int64_t)i, (int64_t)measures[i]);
-        }
+    char *vector = vector_of(recording, measures);
+    if (vector) {
+        recording_row(recording, recording->add_cell_metric, "iit", (int64_t)cell, (int64_t)seed,
+                      vector);
     }
+    sqlite3_free(vector);
 }
 
 /* ---- Finish ---------------------------------------------------------------------------------- */
@@ -325,14 +350,11 @@ static void add_verdicts(struct recording *recording, uint64_t seed,
 
 static void add_measures(struct recording *recording, uint64_t seed, const uint64_t *values)
 {
-    const size_t count = sim_measure_count(recording->plan);
-    for (size_t i = 0; i < count; i++) {
-        if (values[i] == 0) {
-            continue;
-        }
-        recording_row(recording, recording->add_metric, "iii", (int64_t)seed, (int64_t)i,
-                      (int64_t)values[i]);
+    char *vector = vector_of(recording, values);
+    if (vector) {
+        recording_row(recording, recording->add_metric, "it", (int64_t)seed, vector);
     }
+    sqlite3_free(vector);
 }
 
 static void add_outages(struct recording *recording, const struct recording_result *result)

@@ -131,7 +131,12 @@ SIM_NODISCARD enum sim_status recording_begin_sweep(struct recording *recording,
 /* Add the requested seeds, of all parts of the sweep together. */
 void recording_add_seeds(struct recording *recording, uint64_t first_seed, uint64_t last_seed);
 
-/* A lab is a sweep without outcomes of its own: it has cells, and the measures of each. */
+/* An expectation on all seeds together. `value` is "" if it was not judged. */
+void recording_add_over_seeds(struct recording *recording, const char *expected, const char *value,
+                              bool met);
+
+/* A lab is a sweep without outcomes of its own: it has cells, and the measures of each, numbered as
+ * those of the recording's plan. */
 void recording_add_cell(struct recording *recording, uint32_t cell, const char *setting,
                         const char *value);
 void recording_add_cell_measures(struct recording *recording, uint32_t cell, uint64_t seed,

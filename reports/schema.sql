@@ -18,7 +18,7 @@
 -- A change to anything here is a new version (RECORDING_VERSION in schema.h).
 
 pragma application_id = 0x46414c43;
-pragma user_version = 10;
+pragma user_version = 11;
 
 create table recording (
     -- What this file is: a single row.
@@ -52,13 +52,18 @@ create table cell (
     value text not null,         -- JSON
     primary key (cell, setting)
 ) without rowid;
-create table cell_metric (
-    -- What a lab measured of a seed in a cell, and is not 0.
+create table cell_measured (
+    -- What a lab measured of a seed in a cell, as in the table `measured`.
     cell integer not null,
     seed integer not null,
-    metric_id integer not null,
-    value integer not null,
-    primary key (cell, seed, metric_id)
+    vector text not null,
+    primary key (cell, seed)
+);
+create table over_seeds (
+    -- The scenario's `expect_over_seeds`. A part of a sweep leaves them to `merge`.
+    expected text primary key,   -- In words.
+    value text,                  -- In words; NULL: not judged yet.
+    met integer
 ) without rowid;
 create table run (
     -- One row for each seed that was run.
@@ -84,13 +89,11 @@ create table verdict (
     detail text,                 -- What was seen, in words.
     primary key (seed, check_id)
 ) without rowid;
-create table metric (
-    -- What was measured and is not 0; names end in their units.
-    seed integer not null,
-    metric_id integer not null,
-    value integer not null,
-    primary key (seed, metric_id)
-) without rowid;
+create table measured (
+    -- The measures of a seed in one row, which keeps large sweeps small; see the view `metrics`.
+    seed integer primary key,
+    vector text not null         -- A JSON array, by name 'metric'; null: unmeasured.
+);
 create table checkpoint (
     -- The rolling hash after every 4,096th event: says where two runs part.
     event integer primary key,
@@ -229,11 +232,16 @@ join name c on c.what = 'check' and c.owner = 0 and c.id = v.check_id
 join name n on n.what = 'verdict' and n.owner = 0 and n.id = v.verdict_id
 left join name x on x.what = 'verdict' and x.owner = 0 and x.id = v.expected_id;
 
-create view metrics as -- Metrics by name.
-select printf('%u', r.seed) as seed, n.text as metric, coalesce(m.value, 0) as value
-from run r join name n on n.what = 'metric' and n.owner = 0
-left join metric m on m.seed = r.seed and m.metric_id = n.id
-where exists (select 1 from metric x where x.seed = r.seed);
+create view metric as -- A row for each seed and measure that has a value.
+select seed, j.key as metric_id, j.value from measured, json_each(vector) j where j.type <> 'null';
+
+create view cell_metric as -- The same of a lab.
+select cell, seed, j.key as metric_id, j.value from cell_measured, json_each(vector) j
+where j.type <> 'null';
+
+create view metrics as -- Measures by name; a name ends in its unit.
+select printf('%u', m.seed) as seed, n.text as metric, m.value
+from metric m cross join name n on n.what = 'metric' and n.owner = 0 and n.id = m.metric_id;
 
 create view measures as -- Each measure over all seeds, if it is not always 0.
 with ranked as (select metric, value, count(*) over (partition by metric) as total,
@@ -247,7 +255,7 @@ from ranked group by metric having max(value) > 0;
 create view cells as -- What a lab measured, with the settings of each cell.
 select m.cell, (select group_concat(c.setting || '=' || c.value, ', ') from cell c
     where c.cell = m.cell) as settings, printf('%u', m.seed) as seed, n.text as metric, m.value
-from cell_metric m join name n on n.what = 'metric' and n.owner = 0 and n.id = m.metric_id;
+from cell_metric m cross join name n on n.what = 'metric' and n.owner = 0 and n.id = m.metric_id;
 
 create view slowest as -- Seeds by the number of their events, largest first.
 select seed, event_count, simulated_ns, met from runs where state = 'finished'
@@ -256,8 +264,10 @@ order by event_count desc;
 create view likelier as -- What makes a failure likelier: a measure above 0, or above its median.
 with split as (select metric, case least when 0 then 0 else median end as more_than from measures
         where least < most),
-    seen as (select m.metric, s.more_than, m.value > s.more_than as above, r.met = 0 as failed
-        from metrics m join split s on s.metric = m.metric join runs r on r.seed = m.seed),
+    seen as (select s.metric, s.more_than, m.value > s.more_than as above, r.met = 0 as failed
+        from run r cross join metric m on m.seed = r.seed
+        cross join name n on n.what = 'metric' and n.owner = 0 and n.id = m.metric_id
+        cross join split s on s.metric = n.text),
     counted as (select metric, more_than, sum(above) as seeds_above,
         sum(above and failed) as failures_above, sum(not above) as seeds_else,
         sum(not above and failed) as failures_else from seen group by metric, more_than)
@@ -284,12 +294,18 @@ select null, v."check", 'never violated', v.expected, null,
     'expected to be violated in some seed, and was in none', null
 from verdicts v join recording on purpose = 'sweep' and state = 'finished'
 where v.expected = 'sometimes'
-group by v."check" having sum(v.verdict = 'violated') = 0;
+group by v."check" having sum(v.verdict = 'violated') = 0
+union all
+select null, 'expect_over_seeds', 'violated', expected, null, expected || ': ' || value, null
+from over_seeds where met = 0;
 
 create view causes as -- Failures by check and verdict, and how many came before any fault.
 select f."check", f.verdict, f.expected, count(*) as failures,
-    sum(f.at_ns < coalesce((select m.value from metrics m where m.seed = f.seed
-        and m.metric = 'first_fault_ns'), 0)) as before_any_fault,
+    sum((select json_extract(vector, '$[' || n.id || ']') = 0
+            or f.at_ns < json_extract(vector, '$[' || t.id || ']') is true
+        from measured m join name n on n.what = 'metric' and n.owner = 0 and n.text = 'faults'
+        join name t on t.what = 'metric' and t.owner = 0 and t.text = 'first_fault_ns'
+        where m.seed = f.seed + 0)) as before_any_fault,
     min(f.seed + 0) as first_seed, f.detail as example
 from failures f group by f."check", f.verdict, f.expected order by failures desc;
 

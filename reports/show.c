@@ -24,6 +24,7 @@ struct topic {
     enum recording_level level; /* The lowest that contains it. */
     bool of_sweeps;             /* A sweep contains it, too. */
     const char *sql;
+    const char *sentence; /* Printed before the table; may be NULL. */
 };
 
 static const struct topic topics[] = {
@@ -73,24 +74,36 @@ static const struct topic topics[] = {
                      "order by sequence"},
     {"metrics", RECORDING_OUTCOME, true, "select seed, metric, value from metrics"},
     {"measures", RECORDING_OUTCOME, true,
-     "select metric, seeds, least, median, p90, p99, most from measures"},
+     "select plain_name(metric) as measure, seeds, in_unit(metric, least) as least, "
+     "in_unit(metric, median) as median, in_unit(metric, p90) as p90, "
+     "in_unit(metric, p99) as p99, in_unit(metric, most) as most from measures",
+     "Each measure over the seeds in which it has a value, unless it is always 0."},
     {"cells", RECORDING_OUTCOME, true,
-     "with ranked as (select settings, cell, metric, value, count(*) over (partition by cell, "
-     "metric) "
-     "as seeds, row_number() over (partition by cell, metric order by value) as place from cells) "
-     "select metric, settings, seeds, max(value) filter (where place = (seeds + 1) / 2) as median "
-     "from ranked group by metric, cell order by metric, cell"},
+     "with ranked as (select settings, cell, metric, value, "
+     "count(*) over (partition by cell, metric) as seeds, "
+     "max(value) over (partition by metric) as most, "
+     "row_number() over (partition by cell, metric order by value) as place from cells) "
+     "select plain_name(metric) as measure, settings, seeds, in_unit(metric, value) as median "
+     "from ranked where place = (seeds + 1) / 2 and most > 0 order by metric, cell",
+     "The median of each measure in each cell of the lab, unless it is always 0."},
     {"causes", RECORDING_OUTCOME, true,
      "select coalesce(\"check\", '') as \"check\", coalesce(verdict, 'crashed') as verdict, "
      "failures, coalesce(before_any_fault, '') as before_any_fault, "
-     "coalesce(first_seed, '') as first_seed, example, 1 as mark from causes"},
+     "coalesce(first_seed, '') as first_seed, example, 1 as mark from causes",
+     "Failures by check. A failure before any fault needs no bad luck: look at those first."},
     {"slowest", RECORDING_OUTCOME, true,
      "select seed, event_count as events, " SECONDS("simulated_ns") " as seconds from slowest "
-                                                                    "limit 20"},
+                                                                    "limit 20",
+     "The seeds with the most events, which take the longest to simulate."},
     {"rare", RECORDING_OUTCOME, true,
-     "select metric, more_than, failures_above || ' of ' || seeds_above as failures_then, "
-     "failures_else || ' of ' || seeds_else as failures_else, times_as_likely from likelier "
-     "where times_as_likely >= 2 limit 20"},
+     "select plain_name(metric) as measure, in_unit(metric, more_than) as more_than, "
+     "failures_above || ' of ' || seeds_above as failures_then, "
+     "failures_else || ' of ' || seeds_else as failures_else, "
+     "iif(failures_else = 0, 'only then', times_as_likely) as times_as_likely from likelier l "
+     "where l.times_as_likely > 2 order by metric not like 'faults%', l.times_as_likely desc "
+     "limit 20",
+     "What makes a failure more than twice as likely. Faults come first; any other measure may be "
+     "a cause or a consequence."},
 };
 
 const char *const show_topics[] = {"timeline", "ops",   "messages", "facts",   "faults", "metrics",
@@ -293,7 +306,10 @@ static enum sim_status show_query(struct reading *reading, const char *sql, FILE
 
 static void put_unfinished(struct reading *reading, FILE *out)
 {
-    if (!reading_finished(reading)) {
+    if (!reading_finished(reading) && reading_is_sweep(reading)) {
+        fprintf(out, "Unfinished: %s lacks seeds. Its sweep was stopped, or parts are missing.\n",
+                reading_file(reading));
+    } else if (!reading_finished(reading)) {
         fprintf(out,
                 "Unfinished: the program that wrote %s was stopped. This is what it had "
                 "written by then.\n",
@@ -388,7 +404,8 @@ static bool holds(const struct reading *reading, const struct topic *topic, char
 enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool colours,
                      char *error, size_t error_bytes)
 {
-    if (!topic && reading_number(reading, "select count(*) from cell", 0) > 0) {
+    if ((!topic || strcmp(topic, "measures") == 0) &&
+        reading_number(reading, "select count(*) from cell", 0) > 0) {
         topic = "cells"; /* The outcome of a lab. */
     }
     if (!topic) {
@@ -410,6 +427,9 @@ enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool
         return SIM_EINVAL;
     }
     put_unfinished(reading, out);
+    if (found->sentence) {
+        fprintf(out, "%s\n\n", found->sentence);
+    }
     return show_query(reading, found->sql, out, colours, error, error_bytes);
 }
 

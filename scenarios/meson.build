@@ -105,6 +105,7 @@ scenarios_sources += files(
 
 # A fix judged.
 scenarios_sources += files(
+  'confirm/before.c',
   'confirm/confirm.c',
   'confirm/confirm_command.c',
 )

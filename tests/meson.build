@@ -98,6 +98,7 @@ if not get_option('core_only')
     'snapshots': [scenarios_dep],
     'cli': [declare_dependency(include_directories: root_inc)],
     'confirm': [declare_dependency(include_directories: root_inc)],
+    'bounds': [declare_dependency(include_directories: root_inc)],
     'lab': [scenarios_dep],
     'merge': [declare_dependency(include_directories: root_inc)],
     'cli_json': [declare_dependency(include_directories: root_inc)],

@@ -45,9 +45,26 @@ Test(confirm, takes_a_recorded_failure)
                 "\"check\":\t\"commit_durable_quorum\"", "\"violated\":\t1");
 }
 
+Test(confirm, takes_a_setting_as_the_fix_of_a_recorded_failure)
+{
+    EXPECT_EXIT(0, "run " BUG " --out $D/failure.db");
+    EXPECT_EXIT(0, "confirm $D/failure.db --set 'nodes[0].bugs=[]'", "20 of 20 before, 0 of 20 now",
+                "its shrunk form", "Fixed");
+    EXPECT_EXIT(1, "confirm $D/failure.db --before \"$FALLACY\"", "20 of 20 before, 20 of 20 now");
+    EXPECT_EXIT(2, "confirm $D/failure.db --before false", "does not repeat the failure");
+}
+
+Test(confirm, does_not_pass_what_is_unfixed_or_untested)
+{
+    EXPECT_EXIT(1, "confirm " BUG " --futures 2", "Not fixed.");
+    EXPECT_EXIT(1, "confirm " BUG " --futures 2 --check lease_safety --at 1s --set checks=all",
+                "Not known", "still violate");
+}
+
 Test(confirm, refuses_what_it_cannot_do)
 {
-    EXPECT_EXIT(2, "confirm " BUG, "which failure?", "--before PROGRAM");
+    EXPECT_EXIT(2, "confirm " BUG " --set 'nodes[0].bugs=[]'", "which failure?",
+                "--before PROGRAM");
     EXPECT_EXIT(2, "confirm " BUG " --before false", "violates nothing with this seed");
     EXPECT_EXIT(0, "run scenarios/raft/leader_isolated_then_healed.json --out $D/good.db");
     EXPECT_EXIT(2, "confirm $D/good.db", "nothing was violated in this run");

@@ -49,8 +49,7 @@ Test(lab, runs_every_combination)
 Test(lab, is_recorded)
 {
     EXPECT_EXIT(0, "lab " SHORT " --vary nodes[0].count=3,5 --out $D/lab.db", "2 cells, 12 runs");
-    EXPECT_EXIT(0, "show $D/lab.db cells", "nodes[0].count=3", "nodes[0].count=5",
-                "latency_p99_ns");
+    EXPECT_EXIT(0, "show $D/lab.db cells", "nodes[0].count=3", "nodes[0].count=5", "latency_p99 ");
     shell("test \"$(\"$FALLACY\" export $D/lab.db --format csv --view cells --out - | "
           "grep -c operations_ok)\" = 12");
 }

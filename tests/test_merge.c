@@ -14,7 +14,7 @@ Test(merge, gives_what_one_machine_finds)
     EXPECT_EXIT(0, SWEEP "--shard 1/3 --out $D/1.db", "seeds 4..6");
     EXPECT_EXIT(0, SWEEP "--shard 2/3 --out $D/2.db", "seeds 7..10");
     EXPECT_EXIT(1, "merge $D/some.db $D/2.db $D/0.db", "7 seeds from 2 parts",
-                "Missing: 3 seeds, from 4 to 6");
+                "Missing: 3 seeds: 4..6");
     EXPECT_EXIT(0, "merge $D/all.db $D/some.db $D/1.db $D/0.db", "10 seeds from 3 parts");
     static const char *const views[] = {"run", "verdict", "metric", "recording", "name"};
     for (size_t i = 0; i < sizeof views / sizeof *views; i++) {
@@ -79,5 +79,37 @@ Test(merge, answers_questions)
     EXPECT_EXIT(0, "show $D/s.db causes", "write_outage_max", "before_any_fault");
     EXPECT_EXIT(0, "show $D/s.db slowest", "events");
     EXPECT_EXIT(0, "show $D/s.db rare", "times_as_likely");
-    EXPECT_EXIT(0, "show $D/s.db measures", "latency_p99_ns", "median");
+    EXPECT_EXIT(0, "show $D/s.db measures", "latency_p99 ", " ms", "median");
+}
+
+Test(merge, counts_the_failures_of_runs_without_faults)
+{
+    EXPECT_EXIT(1, SWEEP "--set 'faults=[]' --set 'expect={\"n.acked\":1}' --out $D/s.db");
+    shell("[ $(sqlite3 $D/s.db 'select before_any_fault from causes') = 10 ]");
+}
+
+Test(merge, judges_expectations_over_all_seeds_and_not_over_parts)
+{
+#define OVER                                                                                       \
+    SWEEP "--set 'expect_over_seeds={\"write_outage_max\":{\"p95\":\"<= 1ms\"},"                   \
+          "\"election_safety\":{\"holds\":\">= 100%\"}}' "
+    EXPECT_EXIT(1, OVER "--out $D/whole.db");
+    EXPECT_EXIT(0, OVER "--shard 0/3 --out $D/0.db");
+    EXPECT_EXIT(0, OVER "--shard 1/3 --out $D/1.db");
+    EXPECT_EXIT(0, OVER "--shard 2/3 --out $D/2.db");
+    EXPECT_EXIT(1, "merge $D/all.db $D/1.db", "7 seeds: 1..3, 7..10.");
+    EXPECT_EXIT(1, "merge $D/all.db $D/[012].db", "UNMET: p95 of write_outage_max",
+                "met: election_safety");
+    EXPECT_EXIT(0, "show $D/all.db", "expect_over_seeds");
+    shell("for f in all whole; do sqlite3 $D/$f.db 'select * from over_seeds' >$D/$f; done; cmp "
+          "$D/all $D/whole");
+}
+
+Test(merge, does_not_replace_a_lab)
+{
+    EXPECT_EXIT(0, SWEEP "--out $D/0.db");
+    EXPECT_EXIT(0, "lab scenarios/raft/leader_isolated_then_healed.json --vary duration=3s --seeds "
+                   "1..2 --out $D/lab.db");
+    EXPECT_EXIT(2, "merge $D/lab.db $D/0.db", "has 2 runs that no part has");
+    EXPECT_EXIT(2, "merge $D/all.db $D/lab.db", "holds a lab");
 }

@@ -23,10 +23,11 @@ static int by_value(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Within 30 %. */
-static void expect_near(uint64_t seen, uint64_t measured, const char *what, size_t row)
+static void expect_near(uint64_t seen, uint64_t measured, uint64_t percent, const char *what,
+                        size_t row)
 {
-    cr_expect(seen * 10 >= measured * 7 && seen * 10 <= measured * 13,
+    cr_log_info("row %zu, %s: %llu, Linux: %llu", row, what, LLU(seen), LLU(measured));
+    cr_expect(seen * 100 >= measured * (100 - percent) && seen * 100 <= measured * (100 + percent),
               "row %zu, %s: %llu, measured: %llu", row, what, LLU(seen), LLU(measured));
 }
 
@@ -81,8 +82,11 @@ Test(stream_linux, small_messages_are_as_late)
         }
         qsort(median_ns, RUNS, sizeof *median_ns, by_value);
         qsort(p99_ns, RUNS, sizeof *p99_ns, by_value);
-        expect_near(median_ns[RUNS / 2] / 1000, small_messages[row].median_us, "median", row);
-        expect_near(p99_ns[RUNS / 2] / 1000, small_messages[row].p99_us, "p99", row);
+        /* A real host adds 0.1 to 0.2 ms, which is more than a quarter of the shortest delays. */
+        const uint64_t median_us = small_messages[row].median_us;
+        expect_near(median_ns[RUNS / 2] / 1000, median_us, median_us < 1000 ? 30 : 25, "median",
+                    row);
+        expect_near(p99_ns[RUNS / 2] / 1000, small_messages[row].p99_us, 30, "p99", row);
     }
 }
 
@@ -101,17 +105,21 @@ static const struct {
  * (round trip * square root of the loss). */
 Test(stream_linux, long_transfers_are_as_fast)
 {
-    enum { SIZE = 20000, SECONDS = 30 };
+    enum { SIZE = 20000, SECONDS = 30, RUNS = 5 };
     for (size_t i = 0; i < sizeof transfers / sizeof *transfers; i++) {
         const uint64_t measured = transfers[i].kilobytes_per_second;
-        struct stage s;
-        link_plan(&s, transfers[i].round_trip_ms * SIM_MS, transfers[i].loss_ppm);
-        s.plan.duration_ns = SECONDS * SIM_S;
-        s.plan.memory_bytes = UINT64_C(1) << 30; /* For what is written and not sent. */
-        stage_talk(&s, 0, 1, SIZE * SIM_MS / (2 * measured), 1000000, SIZE); /* Twice that. */
-        stage_run(&s, 1);
-        const uint64_t bytes = stage_count(&s, SIM_REC_DELIVER, 1, 0) * SIZE;
-        expect_near(bytes / SECONDS / 1000, measured, "KB/s", i);
-        stage_end(&s);
+        uint64_t bytes[RUNS];
+        for (size_t run = 0; run < RUNS; run++) {
+            struct stage s;
+            link_plan(&s, transfers[i].round_trip_ms * SIM_MS, transfers[i].loss_ppm);
+            s.plan.duration_ns = SECONDS * SIM_S;
+            s.plan.memory_bytes = UINT64_C(1) << 30; /* For what is written and not sent. */
+            stage_talk(&s, 0, 1, SIZE * SIM_MS / (2 * measured), 1000000, SIZE); /* Twice that. */
+            stage_run(&s, run + 1);
+            bytes[run] = stage_count(&s, SIM_REC_DELIVER, 1, 0) * SIZE;
+            stage_end(&s);
+        }
+        qsort(bytes, RUNS, sizeof *bytes, by_value);
+        expect_near(bytes[RUNS / 2] / SECONDS / 1000, measured, 20, "KB/s", i);
     }
 }

@@ -88,6 +88,9 @@ const struct command commands[] = {
      "  --csv             comma-separated values on stdout instead of a table\n"
      "  --json            one JSON object on stdout\n"
      "\n"
+     "Exit code 1 means that a cell misses `expect_over_seeds`. `expect` describes the scenario\n"
+     "as it is written, so the report only counts the seeds of each cell that meet it.\n"
+     "\n"
      "Example:\n"
      "  fallacy lab scenarios/raft/leader_isolated_then_healed.json \\\n"
      "      --vary nodes[0].config.election_timeout=150ms..300ms,1s..2s\n",
@@ -96,10 +99,10 @@ const struct command commands[] = {
      "The parts of a sweep (`sweep --shard`) as one recording.",
      "A part may be given twice, or be a merged recording itself. If a seed has two hashes, two\n"
      "machines have run it differently: then there is no result, but a report.\n"
+     "\n" CODE_HELP "  --json            one JSON object on stdout\n"
      "\n"
-     "  --json            one JSON object on stdout\n"
-     "\n"
-     "Exit code 0: every seed of the sweep is there. 1: some are missing; their list is printed.\n",
+     "Exit code 0: the whole sweep meets its expectations, `expect_over_seeds` included.\n"
+     "1: it does not, or seeds are missing; their list is printed.\n",
      command_merge},
     {"confirm",
      "FAILURE.db|SCENARIO [--seed N] [--before PROGRAM] [--check NAME] [--futures N] "
@@ -110,14 +113,14 @@ const struct command commands[] = {
      "                    finds the failure of a SCENARIO and seed, and shrinks it\n"
      "  --seed N          of a SCENARIO; its own if not given\n"
      "  --check NAME      the check that was violated; the first one if not given\n"
-     "  --at NS           when, in nanoseconds, if nothing else tells\n"
-     "  --futures N       how many; 40 if not given. Half have other chance from moments before "
-     "the\n"
-     "                    failure, half the scenario's faults at slightly other times\n"
-     "  --set PATH=VALUE  change one value of the scenario; may be given again\n" CODE_HELP
+     "  --at TIME         when, if nothing else tells: 1.5s\n"
+     "  --futures N       how many; 40 if not given. Half have other chance from moments before\n"
+     "                    the failure, half the scenario's faults at slightly other times\n"
+     "  --set PATH=VALUE  change one value; may be given again. With FAILURE.db it is the fix:\n"
+     "                    it changes the recorded scenario for the new runs only\n" CODE_HELP
      "  --json            one JSON object on stdout\n"
      "\n"
-     "Exit code 0: no run violates the check any more. 1: some does.\n",
+     "Exit code 0: no run violates the check any more. 1: some does, or none tested it.\n",
      command_confirm},
     {"shrink",
      "SCENARIO --out MIN.json [--seed N] [--set PATH=VALUE]... [--check NAME] [--budget STEPS] "

@@ -28,12 +28,14 @@ static bool demand_plugins(const char *recording, const struct recording_run *ru
     return true;
 }
 
-bool recorded_open(struct recorded *recorded, const char *file)
+static bool open_file(struct recorded *recorded, const char *file, bool sweep)
 {
     *recorded = (struct recorded){.reading = NULL};
     char error[RECORDING_ERROR_MAX];
     recorded->reading = reading_open(file, error, sizeof error);
-    recorded->run = recorded->reading ? reading_run(recorded->reading, error, sizeof error) : NULL;
+    recorded->run = recorded->reading ? (sweep ? reading_origin : reading_run)(recorded->reading,
+                                                                               error, sizeof error)
+                                      : NULL;
     if (!recorded->run) {
         fprintf(stderr, "fallacy: %s\n", error);
         return false;
@@ -52,6 +54,16 @@ bool recorded_open(struct recorded *recorded, const char *file)
         return false;
     }
     return true;
+}
+
+bool recorded_open(struct recorded *recorded, const char *file)
+{
+    return open_file(recorded, file, false);
+}
+
+bool recorded_open_sweep(struct recorded *recorded, const char *file)
+{
+    return open_file(recorded, file, true);
 }
 
 void recorded_close(struct recorded *recorded)

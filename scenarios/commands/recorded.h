@@ -14,6 +14,8 @@ struct recorded {
 
 /* Open `file`, which must hold one run, and load its scenario. Close it in either case. */
 SIM_NODISCARD bool recorded_open(struct recorded *recorded, const char *file);
+/* The same for a file that may hold a sweep. */
+SIM_NODISCARD bool recorded_open_sweep(struct recorded *recorded, const char *file);
 void recorded_close(struct recorded *recorded);
 
 #endif

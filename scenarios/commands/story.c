@@ -13,6 +13,21 @@ static const char *node_name(const struct story *story, uint32_t node)
     return node < story->plan->node_count ? story->plan->nodes[node].name : "nobody";
 }
 
+/* A node publishes its role before its term, so `terms` still has the term in which it led. */
+static const char *step_down_reason(const struct story *story, uint32_t node)
+{
+    const struct sim_plan_group *group = &story->plan->groups[story->plan->nodes[node].group];
+    if (!story_reaches_majority(*story->world, node)) {
+        return ": it does not reach a majority";
+    }
+    for (uint32_t i = 0; i < group->node_count; i++) {
+        if (story->terms[group->first_node + i] > story->terms[node]) {
+            return ": another server has a newer term";
+        }
+    }
+    return "";
+}
+
 /* Lines for new leaders and, where configurations change, for their voters; and for servers that
  * stop for good because of their disk. By convention the fact "role" comes first, "voters" has a
  * bit for each place in the group, "health" may be "halted", "refused" counts refused changes, and
@@ -27,12 +42,14 @@ static bool tell_fact(struct story *story, const struct sim_record *r, char *wor
         (void)snprintf(words, size, "%s becomes leader", node->name);
         return true;
     }
-    if (r->detail == 0 && r->node == story->leader) {
-        story->leader = SIM_NOBODY;
-        (void)snprintf(
-            words, size, "%s steps down%s", node->name,
-            story_reaches_majority(*story->world, r->node) ? "" : ": it does not reach a majority");
+    if (r->detail == 0 && (int64_t)r->b == sim_leader_value(node->kind)) {
+        (void)snprintf(words, size, "%s steps down%s", node->name,
+                       step_down_reason(story, r->node));
+        story->leader = r->node == story->leader ? SIM_NOBODY : story->leader;
         return true;
+    }
+    if (strcmp(fact->name, "term") == 0) {
+        story->terms[r->node] = r->a;
     }
     if (fact->values && strcmp(fact->name, "health") == 0 &&
         strcmp(fact->values[r->a], "halted") == 0) {
@@ -208,6 +225,7 @@ static void collect(void *context, const struct sim_record *record)
     }
     tell_reach(story, record->time_ns);
     struct story_line line = {.time_ns = record->time_ns, .fault = NO_FAULT};
+    line.violation = record->kind == SIM_REC_VIOLATION;
     line.leadership = record->kind == SIM_REC_FACT && record->detail == 0;
     if (!tell(story, record, line.words, sizeof line.words)) {
         return;

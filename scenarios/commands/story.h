@@ -9,7 +9,8 @@
 
 struct story_line {
     uint64_t time_ns;
-    uint64_t fault;    /* Number of the fault and whether it begins, for lines that are joined. */
+    uint64_t fault; /* Number of the fault and whether it begins, for lines that are joined. */
+    bool violation;
     bool leadership;   /* A change of leaders, */
     uint32_t more;     /* followed by so many more, */
     uint64_t until_ns; /* until this time. */
@@ -25,8 +26,9 @@ struct story {
     struct story_line lines[STORY_LINES_MAX];
     size_t line_count;
     size_t left_out;
-    uint32_t leader;    /* The latest leader. */
-    uint64_t settle_ns; /* When a quorum was healed; 0: not yet. */
+    uint64_t terms[SIM_NODES_MAX]; /* The last that each node published. */
+    uint32_t leader;               /* The latest leader. */
+    uint64_t settle_ns;            /* When a quorum was healed; 0: not yet. */
     uint64_t cut_ns; /* When a partition began whose effect on majorities is not described yet; else
                       * SIM_NEVER. */
 };

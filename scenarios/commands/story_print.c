@@ -8,8 +8,7 @@
 #include "sim/check/figure.h"
 
 /* A long story is reduced to its beginning and its end, unless `verbose` is set. */
-#define FIRST_LINES 9
-#define LAST_LINES 4
+#define LINES_SHOWN 14
 
 const char *story_time(uint64_t time_ns, char *text)
 {
@@ -271,18 +270,49 @@ static void print_line(const struct story_line *line, void *stream)
     fputs("\n", stream);
 }
 
-static void print_lines(const struct story *story, bool verbose, void *stream)
+/* The first line to show of a long story: the lines lead up to the first violation, or else
+ * surround the beginning of the longest outage. */
+static size_t first_shown(const struct story *story, const struct sim_world *world)
 {
-    const size_t count = story->line_count;
-    const bool whole = verbose || count <= FIRST_LINES + LAST_LINES + 1;
+    size_t count;
+    const struct sim_outage *outages = sim_world_outages(world, &count);
+    struct sim_outage longest = {0};
     for (size_t i = 0; i < count; i++) {
-        if (whole || i < FIRST_LINES || i >= count - LAST_LINES) {
-            print_line(&story->lines[i], stream);
-        } else if (i == FIRST_LINES) {
-            fprintf(stream, "  %12s  %zu more events; --verbose shows them\n", "...",
-                    count - FIRST_LINES - LAST_LINES);
+        if (outages[i].until_ns - outages[i].from_ns > longest.until_ns - longest.from_ns) {
+            longest = outages[i];
         }
     }
+    size_t end = 0;
+    for (size_t i = 0; i < story->line_count; i++) {
+        if (story->lines[i].violation) {
+            end = i + 3;
+            break;
+        }
+        end = story->lines[i].time_ns <= longest.from_ns ? i + LINES_SHOWN / 2 : end;
+    }
+    end = end < story->line_count ? end : story->line_count;
+    return end > LINES_SHOWN ? end - LINES_SHOWN : 0;
+}
+
+static void print_skipped(size_t count, void *stream)
+{
+    if (count > 0) {
+        fprintf(stream, "  %12s  %zu more event%s; --verbose shows them\n", "...", count,
+                count == 1 ? "" : "s");
+    }
+}
+
+static void print_lines(const struct story *story, const struct sim_world *world, bool verbose,
+                        void *stream)
+{
+    const bool whole = verbose || story->line_count <= LINES_SHOWN + 2;
+    const size_t first = whole ? 0 : first_shown(story, world);
+    const size_t end = whole ? story->line_count : first + LINES_SHOWN;
+    print_skipped(first, stream);
+    for (size_t i = first; i < end; i++) {
+        print_line(&story->lines[i], stream);
+    }
+    print_skipped(story->line_count - end, stream);
     if (story->left_out > 0) {
         fprintf(stream, "  %12s  and %zu more such events\n", "...", story->left_out);
     }
@@ -293,7 +323,7 @@ void story_print(const struct story *story, const struct sim_world *world, bool 
 {
     char text[32];
     story_headline(world, stream);
-    print_lines(story, verbose, stream);
+    print_lines(story, world, verbose, stream);
     struct sim_metrics metrics;
     sim_world_metrics(world, &metrics);
     fprintf(stream, "\nMeasured in %s of virtual time\n",

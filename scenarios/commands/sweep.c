@@ -32,17 +32,10 @@ struct worker {
     struct sweep_outcome *outcome; /* Being received. */
 };
 
-static size_t outcome_bytes(const struct sweep_request *request)
-{
-    const struct sim_plan *plan = &request->scenario->plan;
-    return sizeof(struct sweep_outcome) + plan->check_count * sizeof(struct sweep_verdict) +
-           sim_measure_count(plan) * sizeof(uint64_t);
-}
-
 /* An outcome without verdicts; NULL: out of memory. */
 static struct sweep_outcome *outcome_new(const struct sweep_request *request, uint64_t seed)
 {
-    struct sweep_outcome *o = calloc(1, outcome_bytes(request));
+    struct sweep_outcome *o = calloc(1, sweep_outcome_bytes(&request->scenario->plan));
     for (uint32_t i = 0; o && i < request->scenario->plan.check_count; i++) {
         o->verdicts[i].verdict = SIM_NOBODY;
     }
@@ -62,7 +55,8 @@ static void fill_verdicts(const struct sim_world *world, struct sweep_outcome *o
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        o->verdicts[i] = (struct sweep_verdict){state->exercised, state->verdict, false};
+        o->verdicts[i] = (struct sweep_verdict){state->exercised, state->at_ns,
+                                                state->violated ? state->event : 0, state->verdict};
         const bool met = outcome_check_met(c->expected, state->verdict);
         const bool finding =
             !met || (c->expected != SIM_VIOLATED && outcome_is_finding(state->verdict));
@@ -72,7 +66,6 @@ static void fill_verdicts(const struct sim_world *world, struct sweep_outcome *o
         if (finding && first) {
             o->finding = i;
             found_met = met;
-            o->finding_at_ns = state->at_ns;
             o->finding_event = state->violated ? state->event : UINT64_MAX;
             memcpy(o->detail, state->detail, sizeof o->detail);
         }
@@ -127,7 +120,7 @@ static void work(const struct sweep_request *request, struct board *board, uint3
             _exit(3);
         }
         run_seed(request->scenario, &runner, request->first_seed + i, outcome);
-        if (!send_outcome(out, outcome, outcome_bytes(request))) {
+        if (!send_outcome(out, outcome, sweep_outcome_bytes(&request->scenario->plan))) {
             _exit(3); /* The parent is gone. */
         }
         free(outcome);
@@ -188,7 +181,7 @@ static void keep_finding(struct sweep *sweep, const struct sweep_outcome *outcom
     }
     struct sweep_outcome *kept = outcome_new(sweep->request, outcome->seed);
     if (kept) {
-        memcpy(kept, outcome, outcome_bytes(sweep->request));
+        memcpy(kept, outcome, sweep_outcome_bytes(&sweep->request->scenario->plan));
         result->findings[result->finding_count++] = kept;
     }
 }
@@ -246,7 +239,7 @@ static void worker_gone(struct sweep *sweep, uint32_t job)
 static void receive(struct sweep *sweep, uint32_t job)
 {
     struct worker *worker = &sweep->workers[job];
-    const size_t size = outcome_bytes(sweep->request);
+    const size_t size = sweep_outcome_bytes(&sweep->request->scenario->plan);
     const ssize_t n =
         read(worker->pipe, (char *)worker->outcome + worker->got_bytes, size - worker->got_bytes);
     if (n > 0) {

@@ -13,6 +13,8 @@
 /* The result of a check in one seed's run. */
 struct sweep_verdict {
     uint64_t exercised; /* How often it could have broken. */
+    uint64_t at_ns;     /* Of its first violation, */
+    uint64_t event;     /* 0 if there is none. */
     uint32_t verdict;   /* enum sim_verdict; SIM_NOBODY: there is none. */
     bool finding;       /* It is unexpected, or noteworthy. */
 };
@@ -23,15 +25,20 @@ struct sweep_outcome {
     uint64_t hash;
     uint64_t events;
     uint64_t simulated_ns;
-    uint64_t finding_at_ns; /* Of the first finding, */
-    uint64_t finding_event;
-    uint32_t finding; /* the place of its check in the plan; SIM_NOBODY if there is none. */
-    int32_t signal;   /* The signal that killed the worker on this seed; 0: none. */
+    uint64_t finding_event; /* Of the first finding, and */
+    uint32_t finding;       /* the place of its check in the plan; SIM_NOBODY if there is none. */
+    int32_t signal;         /* The signal that killed the worker on this seed; 0: none. */
     bool met;
     bool impossible;                 /* The run had no result; `detail` has the reason. */
     char detail[SIM_DETAIL_MAX];     /* Of the first finding. */
     struct sweep_verdict verdicts[]; /* Of the plan's checks, in their order; then its measures. */
 };
+
+static inline size_t sweep_outcome_bytes(const struct sim_plan *plan)
+{
+    return sizeof(struct sweep_outcome) + plan->check_count * sizeof(struct sweep_verdict) +
+           sim_measure_count(plan) * sizeof(uint64_t);
+}
 
 /* The values of all sim_measure_count() measures. */
 static inline uint64_t *sweep_measures(const struct sim_plan *plan,

@@ -10,6 +10,7 @@
 #include "scenarios/commands/runner.h"
 #include "scenarios/commands/shard.h"
 #include "scenarios/commands/sweep_report.h"
+#include "scenarios/commands/tally.h"
 
 struct sweep_words {
     const char *file;
@@ -84,13 +85,12 @@ static void record_outcome(void *context, const struct sweep_outcome *o)
                                     .checks = view->checks,
                                     .measures = o->impossible ? NULL : sweep_measures(plan, o)};
     for (uint32_t i = 0; i < plan->check_count && o->verdicts[i].verdict != SIM_NOBODY; i++) {
-        const bool found = i == o->finding && o->finding_event != UINT64_MAX;
         view->checks[row.check_count++] =
             (struct recording_check){.check = plan->checks[i],
                                      .verdict = o->verdicts[i].verdict,
                                      .exercised = o->verdicts[i].exercised,
-                                     .at_ns = found ? o->finding_at_ns : 0,
-                                     .event = found ? o->finding_event : 0,
+                                     .at_ns = o->verdicts[i].at_ns,
+                                     .event = o->verdicts[i].event,
                                      .detail = i == o->finding ? o->detail : ""};
     }
     /* An error stays with the recording until it is closed. */
@@ -132,8 +132,18 @@ static int report(const struct sweep_words *words, const struct sweep_report *r)
     return r->result->met ? EXIT_MET : EXIT_UNMET;
 }
 
+/* Without a tally they are recorded as not judged. */
+static void record_over_seeds(struct recording *recording, const struct scenario *scenario,
+                              struct tally *tally)
+{
+    for (uint32_t i = 0; recording && i < scenario->over_seeds_count; i++) {
+        const struct tally_verdict v = tally ? tally_judge(tally, i) : (struct tally_verdict){0};
+        recording_add_over_seeds(recording, scenario->over_seeds[i].words, v.is, v.met);
+    }
+}
+
 static int sweep_scenario(const struct sweep_words *words, struct sweep_request *request,
-                          const struct scenario *scenario)
+                          struct scenario *scenario)
 {
     struct sweep_view view = {.scenario = scenario,
                               .count = request->last_seed - request->first_seed + 1,
@@ -144,6 +154,11 @@ static int sweep_scenario(const struct sweep_words *words, struct sweep_request 
     }
     if (view.recorder.recording) {
         recording_add_seeds(view.recorder.recording, words->first_seed, words->last_seed);
+    }
+    record_over_seeds(view.recorder.recording, scenario, NULL);
+    if (words->shard && scenario->over_seeds_count > 0) {
+        fprintf(stderr, "fallacy sweep: `merge` will judge expect_over_seeds on all parts\n");
+        scenario->over_seeds_count = 0;
     }
     view.checks = calloc(scenario->plan.check_count + 1, sizeof *view.checks);
     request->scenario = scenario;
@@ -160,6 +175,7 @@ static int sweep_scenario(const struct sweep_words *words, struct sweep_request 
     }
     progress_end();
     if (view.recorder.recording && !result.interrupted) {
+        record_over_seeds(view.recorder.recording, scenario, result.over_seeds);
         (void)!recording_finish_sweep(view.recorder.recording);
     }
     const struct sweep_report r = {.request = request,

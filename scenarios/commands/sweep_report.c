@@ -305,11 +305,7 @@ static void add_over_seeds(cJSON *object, const struct sweep_report *report, cJS
     cJSON *array = cJSON_AddArrayToObject(object, "over_seeds");
     for (uint32_t i = 0; i < scenario->over_seeds_count; i++) {
         const struct tally_verdict v = tally_judge(report->result->over_seeds, i);
-        cJSON *row = cJSON_CreateObject();
-        (void)cJSON_AddStringToObject(row, "expected", scenario->over_seeds[i].words);
-        (void)cJSON_AddStringToObject(row, "is", v.is);
-        (void)cJSON_AddBoolToObject(row, "met", v.met);
-        (void)cJSON_AddItemToArray(array, row);
+        (void)cJSON_AddItemToArray(array, tally_json(scenario->over_seeds[i].words, &v));
         if (!v.met) {
             cJSON *failure = cJSON_CreateObject();
             (void)cJSON_AddNullToObject(failure, "seed");

@@ -66,6 +66,44 @@ void tally_add(struct tally *tally, const struct sweep_outcome *outcome)
     tally->count++;
 }
 
+/* Read the next number of a list such as "[1,null,3]", and move past it. */
+static uint64_t take_number(const char **at)
+{
+    *at += **at != '\0';
+    const uint64_t number = **at == 'n' ? SIM_UNMEASURED : strtoull(*at, NULL, 10);
+    *at += strcspn(*at, ",");
+    return number;
+}
+
+bool tally_add_recorded(struct tally *tally, struct reading *reading)
+{
+    const struct sim_plan *plan = &tally->scenario->plan;
+    const size_t measure_count = sim_measure_count(plan);
+    char error[RECORDING_ERROR_MAX];
+    struct sweep_outcome *outcome = calloc(1, sweep_outcome_bytes(plan));
+    sqlite3_stmt *rows =
+        reading_query(reading,
+                      "select vector, (select json_group_array(verdict_id) from (select verdict_id "
+                      "from verdict where seed = m.seed order by check_id)) from measured m",
+                      error, sizeof error);
+    int step = SQLITE_ERROR;
+    while (outcome && rows && (step = sqlite3_step(rows)) == SQLITE_ROW &&
+           tally->count < tally->seeds) {
+        const char *measures = (const char *)sqlite3_column_text(rows, 0);
+        const char *verdicts = (const char *)sqlite3_column_text(rows, 1);
+        for (size_t i = 0; measures && i < measure_count; i++) {
+            sweep_measures(plan, outcome)[i] = take_number(&measures);
+        }
+        for (uint32_t i = 0; verdicts && i < plan->check_count; i++) {
+            outcome->verdicts[i].verdict = (uint32_t)take_number(&verdicts);
+        }
+        tally_add(tally, outcome);
+    }
+    sqlite3_finalize(rows);
+    free(outcome);
+    return step == SQLITE_DONE;
+}
+
 /* The mean times `scale`, rounded away from the bound: "at most 0" must fail for any value above.
  */
 static uint64_t mean_of(const int64_t *values, size_t count, uint64_t scale,
@@ -107,4 +145,13 @@ struct tally_verdict tally_judge(struct tally *tally, uint32_t i)
     verdict.met = sim_bound_holds(&o->bound, is);
     sim_measure_text(is, unit, verdict.is);
     return verdict;
+}
+
+cJSON *tally_json(const char *expected, const struct tally_verdict *verdict)
+{
+    cJSON *row = cJSON_CreateObject();
+    (void)cJSON_AddStringToObject(row, "expected", expected);
+    (void)cJSON_AddStringToObject(row, "is", verdict->is);
+    (void)cJSON_AddBoolToObject(row, "met", verdict->met);
+    return row;
 }

@@ -2,6 +2,8 @@
 #ifndef SCENARIOS_TALLY_H
 #define SCENARIOS_TALLY_H
 
+#include "reports/reading.h"
+#include "scenarios/commands/result_json.h"
 #include "scenarios/commands/sweep.h"
 #include "scenarios/format/over_seeds.h"
 
@@ -13,11 +15,15 @@ void tally_free(struct tally *tally);
 /* The outcome of a seed. Those without one do not count. */
 void tally_add(struct tally *tally, const struct sweep_outcome *outcome);
 
+/* The outcomes in a recording of the scenario's sweep. False if they cannot be read. */
+SIM_NODISCARD bool tally_add_recorded(struct tally *tally, struct reading *reading);
+
 /* The result of demand `i` of the scenario. */
 struct tally_verdict {
     bool met;
     char is[48]; /* "6.1 s", "97.5%" */
 };
 struct tally_verdict tally_judge(struct tally *tally, uint32_t i);
+cJSON *tally_json(const char *expected, const struct tally_verdict *verdict);
 
 #endif

@@ -27,6 +27,10 @@ static bool count_run(const struct runner *runner, const char *check, enum runne
         exercised += sim_check_is_called(plan, c, check)
                          ? sim_world_check(world, c->group, c->check)->exercised
                          : 0;
+        if (!sim_check_is_called(plan, c, check) && !sim_check_is_bound(c->check) &&
+            sim_world_check(world, c->group, c->check)->violated) {
+            count->other = sim_check_name(plan, c->group, c->check);
+        }
     }
     count->runs++;
     count->violated += runner_has_caught(runner, world);
@@ -47,7 +51,7 @@ static bool run_with_other_chance(struct runner *runner, const struct confirm_re
                                   uint32_t number, struct confirm_count *count)
 {
     struct sim_world *world;
-    const uint64_t lead_ns = leads_ns[number % LEADS];
+    const uint64_t lead_ns = leads_ns[number / 2 % LEADS];
     enum runner_end end = runner_begin(runner, r->plan, r->seed, NULL, &world);
     if (end == RUNNER_UNTIL && r->at_ns > lead_ns) {
         end = runner_go(runner, world, r->at_ns - lead_ns);

@@ -24,9 +24,10 @@ struct confirm_request {
 };
 
 struct confirm_count {
-    uint32_t runs;     /* Completed runs, */
-    uint32_t violated; /* those that violated the check, */
-    uint32_t untested; /* and those in which it was vacuous. */
+    uint32_t runs;               /* Completed runs, */
+    uint32_t violated;           /* those that violated the check, */
+    uint32_t untested;           /* and those in which it was vacuous. */
+    struct sim_check_name other; /* Another check that a run violated; "": none. */
 };
 
 /* Make all runs of the request, with the same variants for every build. False: interrupted, or no

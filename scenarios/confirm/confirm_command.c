@@ -9,11 +9,9 @@
 #include "scenarios/commands/options.h"
 #include "scenarios/commands/recorded.h"
 #include "scenarios/commands/result_json.h"
-#include "scenarios/commands/shell_word.h"
 #include "scenarios/commands/story.h"
-#include "scenarios/confirm/confirm.h"
-
-#define ANSWER_MAX (1 << 22)
+#include "scenarios/confirm/before.h"
+#include "scenarios/format/units.h"
 
 struct confirm_words {
     const char *file;
@@ -27,30 +25,20 @@ struct confirm_words {
     bool json;
 };
 
-/* The failure to test. */
-struct failure {
-    char check[128]; /* "": unknown. */
-    uint64_t at_ns;
-    uint64_t event;
-    bool recorded; /* It was violated in the run before the fix. */
-    bool known[CONFIRM_KIND_COUNT];
-    struct confirm_count counts[CONFIRM_KIND_COUNT]; /* Of the program without the fix. */
-};
-
-static const char *const kind_names[CONFIRM_KIND_COUNT] = {"itself", "other_chance", "other_times",
-                                                           "shrunk"};
 static const char *const kind_words[CONFIRM_KIND_COUNT] = {
     "the failure itself", "other chance shortly before it", "faults at slightly other times",
     "its shrunk form"};
 
 static bool read_words(struct confirm_words *w, int argc, char **argv)
 {
+    const char *at = "0";
+    char problem[UNITS_PROBLEM_MAX];
     w->futures = 40;
     const struct option_row options[] = {
         {"seed", OPTION_U64, &w->seed, &w->seed_given},
         {"set", OPTION_LIST, &w->sets, NULL},
         {"check", OPTION_TEXT, &w->check, NULL},
-        {"at", OPTION_U64, &w->at_ns, NULL},
+        {"at", OPTION_TEXT, &at, NULL},
         {"before", OPTION_TEXT, &w->before, NULL},
         {"futures", OPTION_U64, &w->futures, NULL},
         {"json", OPTION_FLAG, &w->json, NULL},
@@ -60,6 +48,11 @@ static bool read_words(struct confirm_words *w, int argc, char **argv)
     if (!options_read(options, argc, argv, &w->file, 1, 1)) {
         return false;
     }
+    if (units_parse(at, UNITS_COUNT, &w->at_ns, problem) &&
+        units_parse(at, UNITS_DURATION, &w->at_ns, problem)) {
+        fprintf(stderr, "fallacy confirm: --at: expected a time such as 1.5s, got '%s'\n", at);
+        return false;
+    }
     if (w->futures > 100000) {
         fprintf(stderr, "fallacy confirm: --futures: at most 100000\n");
         return false;
@@ -67,109 +60,7 @@ static bool read_words(struct confirm_words *w, int argc, char **argv)
     return true;
 }
 
-/* ---- The program without the fix ------------------------------------------------------------- */
-
-/* "PROGRAM COMMAND FILE --seed N --set ..." */
-static void put_command(const struct confirm_words *w, const char *command, uint64_t seed,
-                        FILE *stream)
-{
-    char word[SHELL_WORD_MAX];
-    fprintf(stream, "%s %s", shell_word(w->before, word), command);
-    fprintf(stream, " %s --seed %" PRIu64, shell_word(w->file, word), seed);
-    for (size_t i = 0; i < w->sets.count; i++) {
-        fprintf(stream, " --set %s", shell_word(w->sets.items[i], word));
-    }
-}
-
-/* What "PROGRAM COMMAND FILE --seed N ... --json" prints; NULL if it is no object. */
-static cJSON *ask(const struct confirm_words *w, const char *command, uint64_t seed,
-                  const struct failure *failure)
-{
-    char *line = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&line, &size);
-    char *answer = calloc(1, ANSWER_MAX);
-    if (!stream || !answer) {
-        free(answer);
-        return NULL;
-    }
-    put_command(w, command, seed, stream);
-    fputs(" --json", stream);
-    if (failure) {
-        fprintf(stream, " --check %s --at %" PRIu64 " --futures %" PRIu64, failure->check,
-                failure->at_ns, w->futures);
-    }
-    fputs(" 2>/dev/null", stream);
-    FILE *pipe = fclose(stream) == 0 ? popen(line, "r") : NULL;
-    if (pipe) {
-        (void)!fread(answer, 1, ANSWER_MAX - 1, pipe);
-        (void)pclose(pipe);
-    }
-    cJSON *object = cJSON_Parse(answer);
-    free(answer);
-    free(line);
-    return object;
-}
-
-static uint64_t number_of(const cJSON *object, const char *name)
-{
-    const cJSON *number = cJSON_GetObjectItemCaseSensitive(object, name);
-    return cJSON_IsNumber(number) ? (uint64_t)number->valuedouble : 0;
-}
-
-/* Find the first violation in a run of that program. */
-static void find_failure(const struct confirm_words *w, uint64_t seed, struct failure *failure)
-{
-    cJSON *run = ask(w, "run", seed, NULL);
-    const cJSON *checks = cJSON_GetObjectItemCaseSensitive(run, "checks");
-    const cJSON *check;
-    cJSON_ArrayForEach(check, checks)
-    {
-        const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(check, "name"));
-        const uint64_t event = number_of(check, "event");
-        if (name && event > 0 && (failure->event == 0 || event < failure->event) &&
-            (!w->check || strcmp(w->check, name) == 0)) {
-            (void)snprintf(failure->check, sizeof failure->check, "%s", name);
-            failure->at_ns = number_of(check, "at_ns");
-            failure->event = event;
-            failure->recorded = true;
-        }
-    }
-    cJSON_Delete(run);
-}
-
-static void ask_for_futures(const struct confirm_words *w, uint64_t seed, struct failure *failure)
-{
-    cJSON *answer = ask(w, "confirm", seed, failure);
-    const cJSON *now = cJSON_GetObjectItemCaseSensitive(answer, "now");
-    for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
-        const cJSON *count = cJSON_GetObjectItemCaseSensitive(now, kind_names[kind]);
-        failure->known[kind] = count != NULL;
-        failure->counts[kind] =
-            (struct confirm_count){.runs = (uint32_t)number_of(count, "runs"),
-                                   .violated = (uint32_t)number_of(count, "violated")};
-    }
-    cJSON_Delete(answer);
-}
-
-#define SHRINK_STEPS 20000000 /* A few seconds. */
-
-/* Have that program shrink the failure, and write it to `file`. */
-static bool shrink(const struct confirm_words *w, uint64_t seed, const char *check,
-                   const char *file)
-{
-    char *line = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&line, &size);
-    if (!stream) {
-        return false;
-    }
-    put_command(w, "shrink", seed, stream);
-    fprintf(stream, " --check %s --budget %d --out %s >/dev/null 2>&1", check, SHRINK_STEPS, file);
-    const bool shrunk = fclose(stream) == 0 && system(line) == 0;
-    free(line);
-    return shrunk;
-}
+/* ---- The shrunk failure ---------------------------------------------------------------------- */
 
 /* Planted bugs stand for flaws of the program, so use the present ones instead of those of the
  * file. */
@@ -184,9 +75,26 @@ static void take_bugs(struct sim_plan *plan, const struct sim_plan *present)
     }
 }
 
+/* Load the shrunk scenario with those of --set that configure nodes, because they may be the fix.
+ */
+static bool load_shrunk(const struct confirm_words *w, const char *file, struct scenario *scenario)
+{
+    const char **sets = calloc(w->sets.count + 1, sizeof *sets);
+    size_t count = 0;
+    for (size_t i = 0; sets && i < w->sets.count; i++) {
+        if (strstr(w->sets.items[i], "].config")) {
+            sets[count++] = w->sets.items[i];
+        }
+    }
+    const bool loaded = scenario_load(scenario, file, sets, count) == SIM_OK && sets;
+    free(sets);
+    return loaded;
+}
+
 /* Run the scenario shrunk by the program without the fix in this program. */
 static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *present,
-                         uint64_t seed, struct failure *failure, struct confirm_count *now)
+                         const struct before *before, struct failure *failure,
+                         struct confirm_count *now)
 {
     char file[] = "/tmp/fallacy-confirm-XXXXXX";
     struct scenario scenario;
@@ -196,8 +104,8 @@ static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *p
         return;
     }
     (void)close(descriptor);
-    if (shrink(w, seed, failure->check, file)) {
-        const bool loaded = scenario_load(&scenario, file, NULL, 0) == SIM_OK;
+    if (before_shrink(before, failure->check, file)) {
+        const bool loaded = load_shrunk(w, file, &scenario);
         if (loaded) {
             take_bugs(&scenario.plan, present);
         }
@@ -265,6 +173,18 @@ static uint64_t parts_at(struct runner *runner, const struct scenario *scenario,
 
 /* ---- The report ------------------------------------------------------------------------------ */
 
+static struct confirm_count sum_of(const struct confirm_count *counts)
+{
+    struct confirm_count all = {0};
+    for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
+        all.runs += counts[kind].runs;
+        all.violated += counts[kind].violated;
+        all.untested += counts[kind].untested;
+        all.other = all.other.text[0] ? all.other : counts[kind].other;
+    }
+    return all;
+}
+
 static void print_counts(const char *words, const struct confirm_count *before, bool known,
                          const struct confirm_count *now)
 {
@@ -283,20 +203,21 @@ static void print_report(const struct failure *failure, const struct confirm_cou
                          uint64_t parts)
 {
     char when[32];
-    struct confirm_count all = {0};
-    printf("%s, violated at %s: in how many runs it is\n", failure->check,
+    const struct confirm_count all = sum_of(now);
+    printf("%s was violated at %s. Runs that violate it:\n", failure->check,
            story_time(failure->at_ns, when));
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         if (now[kind].runs > 0) {
             print_counts(kind_words[kind], &failure->counts[kind], failure->known[kind],
                          &now[kind]);
         }
-        all.runs += now[kind].runs;
-        all.violated += now[kind].violated;
-        all.untested += now[kind].untested;
     }
     if (now[CONFIRM_ITSELF].untested > 0) {
         printf("Warning: the run no longer reaches the critical moment.\n");
+    }
+    if (all.violated == 0 && all.other.text[0]) {
+        printf("Warning: some runs still violate %s; try --check %s.\n", all.other.text,
+               all.other.text);
     }
     if (parts > 0) {
         printf("Warning: the run differs from the recorded one from event %" PRIu64
@@ -323,7 +244,7 @@ static cJSON *counts_json(const struct confirm_count *counts, const bool *known)
     cJSON *object = cJSON_CreateObject();
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         if (!known || known[kind]) {
-            cJSON *count = cJSON_AddObjectToObject(object, kind_names[kind]);
+            cJSON *count = cJSON_AddObjectToObject(object, confirm_kind_names[kind]);
             result_json_u64(count, "runs", counts[kind].runs);
             result_json_u64(count, "violated", counts[kind].violated);
             result_json_u64(count, "untested", counts[kind].untested);
@@ -346,13 +267,14 @@ static bool print_json(const struct failure *failure, const struct confirm_count
 
 /* ---- The command ----------------------------------------------------------------------------- */
 
-static int confirm(const struct confirm_words *w, const struct scenario *scenario, uint64_t seed,
-                   struct failure *failure, const struct reading_run *recorded)
+static int confirm(const struct confirm_words *w, const struct scenario *scenario,
+                   const struct before *before, struct failure *failure,
+                   const struct reading_run *recorded)
 {
     struct confirm_count now[CONFIRM_KIND_COUNT];
     struct runner runner = {0};
     const struct confirm_request request = {.plan = &scenario->plan,
-                                            .seed = seed,
+                                            .seed = before->seed,
                                             .check = failure->check,
                                             .at_ns = failure->at_ns,
                                             .futures = (uint32_t)w->futures};
@@ -367,14 +289,12 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
     runner.stop = &interrupt_signal;
     const uint64_t parts = parts_at(&runner, scenario, recorded, failure);
     if (confirm_run(&runner, &request, now)) {
-        if (w->before && failure->recorded) {
-            judge_shrunk(w, &scenario->plan, seed, failure, &now[CONFIRM_SHRUNK]);
+        if (before->program) {
+            before_count_futures(before, failure);
+            judge_shrunk(w, &scenario->plan, before, failure, &now[CONFIRM_SHRUNK]);
         }
-        uint32_t violated = 0;
-        for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
-            violated += now[kind].violated;
-        }
-        code = violated > 0 ? EXIT_UNMET : EXIT_MET;
+        const struct confirm_count all = sum_of(now);
+        code = all.violated > 0 || all.untested == all.runs ? EXIT_UNMET : EXIT_MET;
         if (!w->json) {
             print_report(failure, now, parts);
         } else if (!print_json(failure, now, parts)) {
@@ -388,6 +308,64 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
     return code;
 }
 
+/* This program, for a child process. */
+static const char *own_program(void)
+{
+    static char path[32];
+    (void)snprintf(path, sizeof path, "/proc/%ld/exe", (long)getpid());
+    return path;
+}
+
+/* Load the recorded scenario with the changes of --set after its own. */
+static bool load_changed(const struct confirm_words *w, const struct recording_run *run,
+                         struct scenario *scenario)
+{
+    const size_t count = run->set_count + w->sets.count;
+    const char **sets = calloc(count + 1, sizeof *sets);
+    for (size_t i = 0; sets && i < count; i++) {
+        sets[i] = i < run->set_count ? run->sets[i] : w->sets.items[i - run->set_count];
+    }
+    const bool loaded = sets && scenario_parse(scenario, run->scenario_file, run->scenario_text,
+                                               strlen(run->scenario_text), sets, count) == SIM_OK;
+    scenario_print_errors(scenario, stderr);
+    free(sets);
+    return loaded;
+}
+
+/* If the fix is a --set, this program without it can stand in for --before. */
+static int confirm_recorded(const struct confirm_words *w, const struct reading_run *recorded,
+                            struct failure *failure)
+{
+    const struct recording_run *run = &recorded->run;
+    char file[] = "/tmp/fallacy-confirm-XXXXXX";
+    const int descriptor = mkstemp(file);
+    struct before before = {w->before ? w->before : own_program(),
+                            file,
+                            run->sets,
+                            run->set_count,
+                            run->seed,
+                            w->futures};
+    struct scenario scenario = {0};
+    struct failure again = {.event = 0};
+    int code = EXIT_INPUT;
+    const bool repeats = (w->before || w->sets.count > 0) &&
+                         dprintf(descriptor, "%s", run->scenario_text) > 0 &&
+                         before_find_failure(&before, failure->check, &again);
+    before.program = repeats ? before.program : NULL;
+    if (w->before && !repeats) {
+        fprintf(stderr, "fallacy confirm: %s does not repeat the failure of %s\n", w->before,
+                w->file);
+    } else if (load_changed(w, run, &scenario)) {
+        code = confirm(w, &scenario, &before, failure, recorded);
+    }
+    scenario_release(&scenario);
+    if (descriptor >= 0) {
+        (void)close(descriptor);
+        (void)unlink(file);
+    }
+    return code;
+}
+
 static int confirm_recording(const struct confirm_words *w)
 {
     struct recorded recorded;
@@ -396,13 +374,35 @@ static int confirm_recording(const struct confirm_words *w)
     if (recorded_open(&recorded, w->file)) {
         read_failure(recorded.reading, w->check, &failure);
         if (!failure.recorded) {
-            fprintf(stderr, "fallacy confirm: %s: nothing was violated in this run\n", w->file);
+            fprintf(stderr, "fallacy confirm: %s: %s%s violated in this run\n", w->file,
+                    w->check ? w->check : "nothing was", w->check ? " was not" : "");
         } else {
-            code = confirm(w, &recorded.scenario, recorded.run->seed, &failure, recorded.run);
+            code = confirm_recorded(w, recorded.run, &failure);
         }
     }
     recorded_close(&recorded);
     return code;
+}
+
+/* The failure of a scenario: that of --before, that of --check and --at, or that of this program.
+ */
+static bool choose_failure(const struct confirm_words *w, struct before before,
+                           struct failure *failure)
+{
+    before.program = w->before ? w->before : own_program();
+    const bool given = !w->before && w->check && w->at_ns > 0;
+    if (!given && before_find_failure(&before, w->check, failure)) {
+        return true;
+    }
+    if (w->before) {
+        fprintf(stderr, "fallacy confirm: %s violates nothing with this seed\n", w->before);
+    } else if (!w->check) {
+        fprintf(stderr, "fallacy confirm: which failure? This run has none. Give its recording, or "
+                        "the program without the fix: --before PROGRAM\n");
+    } else {
+        (void)snprintf(failure->check, sizeof failure->check, "%s", w->check);
+    }
+    return failure->check[0];
 }
 
 static int confirm_scenario(const struct confirm_words *w)
@@ -410,28 +410,16 @@ static int confirm_scenario(const struct confirm_words *w)
     struct scenario scenario;
     struct failure failure = {.at_ns = w->at_ns};
     int code = EXIT_INPUT;
-    if (scenario_load(&scenario, w->file, w->sets.items, w->sets.count) != SIM_OK) {
-        scenario_print_errors(&scenario, stderr);
-        scenario_release(&scenario);
-        return EXIT_INPUT;
-    }
-    const uint64_t seed = w->seed_given ? w->seed : scenario.plan.seed;
-    if (w->before) {
-        find_failure(w, seed, &failure);
-    } else if (w->check) {
-        (void)snprintf(failure.check, sizeof failure.check, "%s", w->check);
-    }
-    if (!failure.check[0]) {
-        fprintf(stderr,
-                w->before ? "fallacy confirm: %s violates nothing with this seed\n"
-                          : "fallacy confirm: which failure? Give its recording, or the program "
-                            "without the fix: --before PROGRAM%.0s\n",
-                w->before ? w->before : "");
-    } else {
-        if (w->before) {
-            ask_for_futures(w, seed, &failure);
-        }
-        code = confirm(w, &scenario, seed, &failure, NULL);
+    const bool loaded = scenario_load(&scenario, w->file, w->sets.items, w->sets.count) == SIM_OK;
+    const struct before before = {w->before,
+                                  w->file,
+                                  w->sets.items,
+                                  w->sets.count,
+                                  w->seed_given ? w->seed : scenario.plan.seed,
+                                  w->futures};
+    scenario_print_errors(&scenario, stderr);
+    if (loaded && choose_failure(w, before, &failure)) {
+        code = confirm(w, &scenario, &before, &failure, NULL);
     }
     scenario_release(&scenario);
     return code;
@@ -443,8 +431,8 @@ int command_confirm(int argc, char **argv)
     int code = EXIT_INPUT;
     if (read_words(&words, argc, argv)) {
         const bool recorded = recording_exists(words.file);
-        if (recorded && (words.sets.count > 0 || words.seed_given)) {
-            fprintf(stderr, "fallacy confirm: --seed and --set go with a scenario; %s has both\n",
+        if (recorded && (words.seed_given || words.at_ns > 0)) {
+            fprintf(stderr, "fallacy confirm: --seed and --at go with a scenario; %s has both\n",
                     words.file);
         } else {
             code = recorded ? confirm_recording(&words) : confirm_scenario(&words);

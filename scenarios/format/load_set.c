@@ -45,10 +45,11 @@ static const char *take_brackets(struct step *step, const char *p)
     return digit > p + 1 && *digit == ']' ? digit + 1 : NULL;
 }
 
-/* A setting's name below `config` may contain dots, so it is the rest of the path. */
-static bool is_config(const struct set_path *path)
+/* A name below `config` or `expect` may contain dots, so it is the rest of the path. */
+static bool has_dotted_names(const struct set_path *path)
 {
-    return path->count > 0 && strcmp(path->steps[path->count - 1].key, "config") == 0;
+    const char *key = path->count > 0 ? path->steps[path->count - 1].key : "";
+    return strcmp(key, "config") == 0 || strcmp(key, "expect") == 0;
 }
 
 static struct set_path parse_path(const char *set)
@@ -66,7 +67,7 @@ static struct set_path parse_path(const char *set)
             p = take_brackets(step, p);
         } else {
             p += *p == '.' ? 1 : 0;
-            const size_t length = strcspn(p, is_config(&path) ? "=" : ".[=");
+            const size_t length = strcspn(p, has_dotted_names(&path) ? "=" : ".[=");
             p = take_key(step, p, length) ? p + length : NULL;
         }
         if (!p || *p == '\0') {

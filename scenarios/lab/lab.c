@@ -1,5 +1,6 @@
 #include "scenarios/lab/lab.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -138,6 +139,16 @@ static int find_measures(struct cell_run *run)
     return EXIT_MET;
 }
 
+/* Close a stream of open_memstream(). Returns its text, or NULL if it is empty. */
+static char *close_lines(FILE *stream, char **lines)
+{
+    if (!stream || fclose(stream) != 0 || !**lines) {
+        free(*lines);
+        return NULL;
+    }
+    return *lines;
+}
+
 static char *unmet_demands(const struct scenario *scenario, struct tally *tally)
 {
     char *lines = NULL;
@@ -149,11 +160,32 @@ static char *unmet_demands(const struct scenario *scenario, struct tally *tally)
             fprintf(stream, "  UNMET: %s, %s\n", scenario->over_seeds[i].words, v.is);
         }
     }
-    if (!stream || fclose(stream) != 0 || size == 0) {
-        free(lines);
-        return NULL;
+    return close_lines(stream, &lines);
+}
+
+/* Bounds are left out, because the table shows their measures. */
+static char *findings_of(const struct sim_plan *plan, const struct sweep_result *result)
+{
+    char *lines = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&lines, &size);
+    for (uint32_t i = 0; stream && i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        const struct sweep_outcome *first = NULL;
+        size_t count = 0;
+        for (size_t k = 0; k < result->finding_count && !sim_check_is_bound(c->check); k++) {
+            if (result->findings[k]->verdicts[i].finding && count++ == 0) {
+                first = result->findings[k];
+            }
+        }
+        if (first) {
+            fprintf(stream, "  %s: %s in %zu of %" PRIu64 " seeds, first in seed %" PRIu64 "\n",
+                    sim_check_name(plan, c->group, c->check).text,
+                    sim_verdict_name(first->verdicts[i].verdict), count, result->seeds_done,
+                    first->seed);
+        }
     }
-    return lines;
+    return close_lines(stream, &lines);
 }
 
 static int run_cell(struct lab *lab, const struct scenario *scenario)
@@ -178,6 +210,7 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
     lab->interrupted |= result.interrupted;
     lab->cells[lab->cell].hash = result.hash;
     lab->cells[lab->cell].unmet = unmet_demands(scenario, result.over_seeds);
+    lab->cells[lab->cell].findings = findings_of(&scenario->plan, &result);
     const bool failed = result.failed;
     sweep_result_release(&result);
     if (failed) {
@@ -272,6 +305,7 @@ void lab_release(struct lab *lab)
         }
         free(lab->cells[cell].sets);
         free(lab->cells[cell].unmet);
+        free(lab->cells[cell].findings);
     }
     free(lab->cells);
     free(lab->values);

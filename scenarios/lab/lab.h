@@ -14,6 +14,7 @@ struct lab_cell {
     uint64_t met;      /* and those of them that met every expectation. */
     uint64_t hash;     /* Of the sweep. */
     char *unmet;       /* Unmet demands on all seeds together, a line each; or NULL. */
+    char *findings;    /* The same of checks with unexpected verdicts. */
 };
 
 struct lab {

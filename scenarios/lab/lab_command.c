@@ -135,15 +135,39 @@ static void choose_measures(const struct lab_words *words, const struct sim_plan
 struct lab_view {
     uint64_t begin_ns;
     struct recorder recorder;
+    /* Cells may differ in their groups and zones; the recording has the measures of the scenario.
+     */
+    const struct sim_plan *plan;
+    size_t measure_count;
+    size_t *numbers; /* Of these measures in the running cell; SIZE_MAX: the cell lacks one. */
+    uint64_t *values;
 };
+
+static void match_measures(struct lab_view *view, const struct sim_plan *cell)
+{
+    for (size_t i = 0; i < view->measure_count; i++) {
+        struct sim_measure measure = sim_measure_at(view->plan, i);
+        const struct sim_measure_name name = sim_measure_name(view->plan, &measure, false);
+        view->numbers[i] = sim_measure_find(cell, name.text, &measure)
+                               ? sim_measure_number(cell, &measure)
+                               : SIZE_MAX;
+    }
+}
 
 static void record_seed(struct lab *lab, uint32_t cell, const struct scenario *scenario,
                         const struct sweep_outcome *outcome)
 {
-    struct recording *recording = ((const struct lab_view *)lab->context)->recorder.recording;
-    if (recording && !outcome->impossible && !outcome->signal) {
-        recording_add_cell_measures(recording, cell, outcome->seed,
-                                    sweep_measures(&scenario->plan, outcome));
+    struct lab_view *view = lab->context;
+    if (lab->cells[cell].done == 1) {
+        match_measures(view, &scenario->plan);
+    }
+    if (!outcome->impossible && !outcome->signal) {
+        const uint64_t *measured = sweep_measures(&scenario->plan, outcome);
+        for (size_t i = 0; i < view->measure_count; i++) {
+            view->values[i] =
+                view->numbers[i] == SIZE_MAX ? SIM_UNMEASURED : measured[view->numbers[i]];
+        }
+        recording_add_cell_measures(view->recorder.recording, cell, outcome->seed, view->values);
     }
 }
 
@@ -199,19 +223,25 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
 {
     struct scenario_axis axes[SCENARIO_AXES_MAX] = {{.path = NULL}};
     struct sim_check_name names[LAB_MEASURES_MAX];
-    struct lab_view view = {.begin_ns = runner_wall_ns()};
+    struct lab_view view = {.begin_ns = runner_wall_ns(),
+                            .plan = &scenario->plan,
+                            .measure_count = sim_measure_count(&scenario->plan)};
     int code = EXIT_INPUT;
     if (words->out && !recorder_open(&view.recorder, words->out, scenario, &words->sets, 0,
                                      RECORDING_OUTCOME, NULL)) {
         return EXIT_INPUT;
     }
-    if (choose_axes(words, scenario, axes, &lab->axis_count)) {
+    view.numbers = calloc(view.measure_count, sizeof *view.numbers);
+    view.values = calloc(view.measure_count, sizeof *view.values);
+    if (!view.numbers || !view.values) {
+        fprintf(stderr, "fallacy: out of memory\n");
+    } else if (choose_axes(words, scenario, axes, &lab->axis_count)) {
         choose_measures(words, &scenario->plan, lab, names);
         lab->file = words->file;
         lab->sets = &words->sets;
         lab->axes = axes;
         lab->progress = show_progress;
-        lab->arrived = record_seed;
+        lab->arrived = words->out ? record_seed : NULL;
         lab->context = &view;
         code = lab_run(lab);
         progress_end();
@@ -222,6 +252,8 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
         code = code == EXIT_MET ? report(words, lab, runner_wall_ns() - view.begin_ns) : code;
         lab_release(lab);
     }
+    free(view.numbers);
+    free(view.values);
     recorder_discard(&view.recorder); /* No effect if it was closed. */
     for (size_t i = 0; i < words->varied.count && i < SCENARIO_AXES_MAX; i++) {
         scenario_axis_release(&axes[i]);

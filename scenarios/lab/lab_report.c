@@ -186,18 +186,19 @@ static void print_differences(const struct lab *lab, void *stream)
     free(t.texts);
 }
 
-/* Unmet demands of scenarios on all seeds together, cell by cell. */
+/* Findings, and unmet demands on all seeds together, cell by cell. */
 static void print_unmet(const struct lab *lab, void *stream)
 {
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
-        if (!lab->cells[cell].unmet) {
+        const struct lab_cell *c = &lab->cells[cell];
+        if (!c->unmet && !c->findings) {
             continue;
         }
         fputs("\nWith", stream);
         for (uint32_t i = 0; i < lab->axis_count; i++) {
             fprintf(stream, "%s %s=%s", i ? "," : "", short_name(lab, i), lab_value(lab, cell, i));
         }
-        fprintf(stream, "\n%s", lab->cells[cell].unmet);
+        fprintf(stream, "\n%s%s", c->findings ? c->findings : "", c->unmet ? c->unmet : "");
     }
 }
 

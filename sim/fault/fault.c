@@ -180,6 +180,7 @@ static bool resolve(struct sim_world *world, struct sim_activation *a, struct si
 static void record(struct sim_world *world, const struct sim_activation *a, bool on)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
+    world->metrics.faults_of_kind[f->kind] += on;
     if (on && world->metrics.faults++ == 0) {
         world->metrics.first_fault_ns = world->now_ns;
     }

@@ -33,6 +33,11 @@ const struct sim_metric_info sim_metric_infos[] = {
     {"messages_dropped_" #reason, summary, SIM_UNIT_COUNT, NOT_OF_SERVICE,                         \
      offsetof(struct sim_metrics, messages_dropped) + sizeof(uint64_t) * (size_t)DROP_##reason},
 #include "sim/world/measures.def"
+#define FAULT(kind, name, ...)                                                                     \
+    {"faults_" name, "Faults of the kind " name " that took hold.", SIM_UNIT_COUNT,                \
+     NOT_OF_SERVICE,                                                                               \
+     offsetof(struct sim_metrics, faults_of_kind) + sizeof(uint64_t) * (size_t)kind},
+#include "sim/fault/faults.def"
 };
 const size_t sim_metric_count = sizeof sim_metric_infos / sizeof *sim_metric_infos;
 
@@ -288,6 +293,19 @@ struct sim_measure_name sim_measure_name(const struct sim_plan *plan,
                        unit ? endings[info.unit] : "");
     }
     return name;
+}
+
+uint32_t sim_measure_unit(const char *name, size_t *length)
+{
+    *length = strlen(name);
+    for (uint32_t unit = SIM_UNIT_COUNT + 1; unit < sizeof endings / sizeof *endings; unit++) {
+        const size_t ending = strlen(endings[unit]);
+        if (*length > ending && strcmp(name + *length - ending, endings[unit]) == 0) {
+            *length -= ending;
+            return unit;
+        }
+    }
+    return SIM_UNIT_COUNT;
 }
 
 uint32_t sim_metric_find(const char *name)

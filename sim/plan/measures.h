@@ -97,6 +97,8 @@ struct sim_measure_name {
 /* "zone:b.write_outage_max", followed by "_ns" if the unit is wanted. */
 struct sim_measure_name sim_measure_name(const struct sim_plan *plan,
                                          const struct sim_measure *measure, bool unit);
+/* The unit (enum sim_unit) that a name ends in, and the length of the name without it. */
+uint32_t sim_measure_unit(const char *name, size_t *length);
 /* A value for people, cut to a few digits: "9.300 s", "99.95 %", "unmeasured". Returns `text`. */
 const char *sim_measure_text(uint64_t value, uint32_t unit, char text[32]);
 /* The measure of this name without a unit; false if there is none. */
