@@ -101,6 +101,7 @@ if not get_option('core_only')
     'bounds': [declare_dependency(include_directories: root_inc)],
     'lab': [scenarios_dep],
     'merge': [declare_dependency(include_directories: root_inc)],
+    'cli_page': [declare_dependency(include_directories: root_inc)],
     'cli_json': [declare_dependency(include_directories: root_inc)],
     'cli_files': [declare_dependency(include_directories: root_inc)],
     'cli_stop': [declare_dependency(include_directories: root_inc)],

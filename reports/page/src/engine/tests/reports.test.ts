@@ -32,8 +32,11 @@ test('a recording that does not repeat is drawn from its tables', async () => {
   sql(file, `update recording set scenario_text = replace(scenario_text, '"raft"', '"paxos"')`);
   const run = await reportedRun(file);
   expect([run.live, run.notices]).toEqual([false, [expect.stringContaining('could not repeat')]]);
-  for (const part of ['nodes', 'roles', 'operations', 'outages', 'result'] as const)
+  for (const part of ['nodes', 'roles', 'operations', 'outages'] as const)
     expect(run[part], part).toEqual(live[part]);
+  // The memory of a world depends on the size of pointers.
+  const measures = { ...live.result.measures, memory_bytes: expect.any(Number) };
+  expect(run.result).toEqual({ ...live.result, measures });
   expect(run.messages.endNs).toEqual(live.messages.endNs);
   expect((await run.look(4e9)).nodes[2].facts).toEqual((await live.look(4e9)).nodes[2].facts);
 });

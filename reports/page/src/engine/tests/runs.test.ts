@@ -131,7 +131,8 @@ test('an exported recording equals that of the command line, and replays', async
   writeFileSync(exported, await (await engine.open(spec)).recording());
   native('run', spec, '--seed', spec.seed, '--level', 'outcome', '--out', recorded);
   expect(sql(exported, 'pragma integrity_check')).toBe('ok');
-  for (const table of ['recording', 'scenario_set', 'verdicts', 'metrics', 'checkpoint']) {
+  const metrics = "metrics where metric <> 'memory_bytes'"; // It depends on the size of pointers.
+  for (const table of ['recording', 'scenario_set', 'verdicts', metrics, 'checkpoint']) {
     expect(sql(exported, `select * from ${table}`)).toBe(sql(recorded, `select * from ${table}`));
   }
   expect(fallacy('replay', exported).status).toBe(0);
