@@ -17,7 +17,11 @@ static const struct row {
     {"M16_hw_below_min_isr", "swarm_clean"},
     {"M19_optimistic_shrink", "swarm_two_replicas"},
     {"M32_raft_no_fsync", "swarm_controllers"},
+    {"M33_raft_releader_same_epoch", "swarm_quorum_restarts"},
+    {"M34_raft_hw_off_by_one", "swarm_quorum_elections"},
     {"M35_raft_no_check_quorum", "controller_cut_from_the_others"},
+    {"M36_raft_no_prevote", "controller_with_a_flapping_link"},
+    {"M39_raft_end_offset_check", "controller_loses_its_disk"},
     {"M42e_dirty_lso_read", "swarm_transactions"},
     {"M44_timeout_abort_no_bump", "swarm_transactions"},
     {"M48_no_sequences_after_failover", "swarm_moves"},
@@ -25,6 +29,7 @@ static const struct row {
     {"M62_stale_answer_new_epoch", "swarm_two_replicas"},
     {"M64_elr_survives_min_isr", "K11_min_isr_lowered_to_write"},
     {"M65_dead_broker_forgotten", "K13_two_sites_lose_the_minority"},
+    {"M68_raft_backoff_in_step", "controllers_split_the_vote"},
 };
 #define ROWS (sizeof rows / sizeof *rows)
 

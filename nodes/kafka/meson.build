@@ -26,10 +26,16 @@ nodes_sources += files(
 )
 
 nodes_sources += files(
+  'kraft/election.c',
+  'kraft/follower.c',
+  'kraft/leader.c',
+  'kraft/messages.c',
   'kraft/metalog.c',
   'kraft/quorum.c',
-  'kraft/quorum_fetch.c',
+  'kraft/snapshot.c',
+  'kraft/store.c',
   'kraft/vote.c',
+  'kraft/voters.c',
 )
 
 nodes_sources += files(
@@ -80,6 +86,7 @@ nodes_sources += files(
   'checks/consumer.c',
   'checks/lines.c',
   'checks/producer.c',
+  'checks/quorum.c',
   'checks/txn.c',
 )
 

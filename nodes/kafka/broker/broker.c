@@ -71,6 +71,7 @@ static void message_came(struct kafka_broker *b, struct sim_env *env, const stru
         [KAFKA_BROKER_HEARTBEAT_RESPONSE] = kafka_beaten,
         [KAFKA_ALTER_PARTITION_RESPONSE] = kafka_altered,
         [KAFKA_FETCH_METADATA_RESPONSE] = kafka_observed,
+        [KAFKA_FETCH_SNAPSHOT_RESPONSE] = kafka_observed,
     };
     if (event->message_kind < KAFKA_MESSAGE_COUNT && take[event->message_kind]) {
         take[event->message_kind](b, env, event);

@@ -1,25 +1,29 @@
 /* A broker follows the metadata log, and takes the roles that it assigns. */
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/kraft/messages.h"
 
 #define TIMEOUT_NS (2 * SIM_S)
 #define BACKOFF_NS (20 * SIM_MS)
 
 /* ---- Fetching ------------------------------------------------------------------------------ */
 
-void kafka_observe(struct kafka_broker *b, struct sim_env *env)
+static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t message)
 {
-    uint8_t bytes[28];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
-    kafka_put32(&out, -1);
-    kafka_put32(&out, -1);
-    kafka_put64(&out, b->observed);
-    kafka_put32(&out, b->observed_epoch);
-    kafka_put64(&out, b->observed);
-    kafka_send(env, sim_group_member_of(env, group, b->controller), KAFKA_FETCH_METADATA, &out);
+    const struct kafka_metadata_fetch fetch = {.replica = -1,
+                                               .epoch = -1,
+                                               .offset = b->observed,
+                                               .last_epoch = b->observed_epoch,
+                                               .hw = b->observed};
+    kafka_metadata_fetch_send(env, sim_group_member_of(env, group, b->controller), message, &fetch);
     b->observing = true;
     sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, TIMEOUT_NS);
+}
+
+void kafka_observe(struct kafka_broker *b, struct sim_env *env)
+{
+    ask(b, env, KAFKA_FETCH_METADATA);
 }
 
 /* Try another controller, which may know the active one. */
@@ -217,16 +221,18 @@ static void broker_restarted(struct kafka_broker *b, struct sim_env *env, uint32
 static void take_records(struct kafka_broker *b, struct sim_env *env, struct kafka_in *in)
 {
     uint32_t changed = 0;
-    while (kafka_left(in) > 0) {
-        const int32_t epoch = kafka_take32(in);
-        const uint32_t size_bytes = (uint32_t)kafka_take32(in);
-        const uint8_t *bytes = kafka_take_bytes(in, size_bytes);
-        if (!bytes) {
-            break;
+    const int64_t known = b->observed;
+    struct kafka_metalog_record record;
+    while (kafka_metalog_record_take(in, &record)) {
+        if (record.offset < known) {
+            continue; /* A snapshot also has what has not changed. */
         }
         const struct kafka_change change =
-            kafka_image_apply(&b->image, env, b->observed++, bytes, size_bytes);
-        b->observed_epoch = epoch;
+            kafka_image_apply(&b->image, env, record.offset, record.bytes, record.size_bytes);
+        if (record.offset >= b->observed) {
+            b->observed = record.offset + 1;
+            b->observed_epoch = record.epoch;
+        }
         if (b->state == KAFKA_STARTING) {
             continue; /* Roles change only once the initial metadata is complete. */
         }
@@ -252,28 +258,27 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
 {
     const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
-    const int error = kafka_take32(&in);
-    const int32_t epoch = kafka_take32(&in);
-    const int32_t leader = kafka_take32(&in);
-    (void)kafka_take64(&in); /* The high watermark, which is not needed: an observer gets only
-                              * committed records. */
-    const int64_t offset = kafka_take64(&in);
-    (void)kafka_take32(&in);
-    (void)kafka_take64(&in);
-    if (in.bad || epoch < b->quorum_epoch || leader >= (int32_t)sim_group_size_of(env, group)) {
+    const struct kafka_metadata_answer answer = kafka_metadata_answer_take(&in);
+    if (in.bad || answer.epoch < b->quorum_epoch ||
+        answer.leader >= (int32_t)sim_group_size_of(env, group)) {
         return;
     }
-    if (leader >= 0) {
-        controller_found(b, env, (uint32_t)leader, epoch);
+    if (answer.leader >= 0) {
+        controller_found(b, env, (uint32_t)answer.leader, answer.epoch);
     }
-    if (error) {
-        if (leader < 0) {
+    if (answer.error || answer.diverging.epoch >= 0) {
+        if (answer.leader < 0) {
             ask_another(b, env);
         }
         b->observing = false;
         sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
-    } else if (offset == b->observed) {
+    } else if (answer.offset == b->observed) {
+        const bool is_snapshot = event->message_kind == KAFKA_FETCH_SNAPSHOT_RESPONSE;
+        if (is_snapshot) {
+            (void)kafka_snapshot_id_take(&in); /* Its newest record says the same. */
+        }
         take_records(b, env, &in);
-        kafka_observe(b, env);
+        ask(b, env,
+            answer.needs_snapshot && !is_snapshot ? KAFKA_FETCH_SNAPSHOT : KAFKA_FETCH_METADATA);
     }
 }

@@ -54,11 +54,27 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
     [KAFKA_M32_NO_FSYNC] =
         {"M32_raft_no_fsync",
          "Controllers count records of the metadata log that are on no disk yet.", "KAFKA-10533",
-         "crash_free"},
+         "metadata_agrees"},
+    [KAFKA_M33_LEADS_SAME_EPOCH] = {"M33_raft_releader_same_epoch",
+                                    "A leader of the quorum that restarts leads its old epoch "
+                                    "again, though it may have lost records that others fetched.",
+                                    "KAFKA-10527", "metadata_agrees"},
+    [KAFKA_M34_HW_OFF_BY_ONE] = {"M34_raft_hw_off_by_one",
+                                 "A leader of the quorum commits records of earlier epochs before "
+                                 "a majority has one of its own.",
+                                 "KAFKA-12619", "metadata_agrees"},
     [KAFKA_M35_NO_CHECK_QUORUM] =
         {"M35_raft_no_check_quorum",
          "An active controller that no majority follows any more does not resign.", "KAFKA-15489",
          "writable"},
+    [KAFKA_M36_NO_PRE_VOTE] = {"M36_raft_no_prevote",
+                               "A controller that is cut off raises its epoch, and deposes the "
+                               "leader whenever it returns.",
+                               "KIP-996", "writable"},
+    [KAFKA_M39_END_OFFSET_CHECK] =
+        {"M39_raft_end_offset_check",
+         "The leader of the quorum fails when a voter has lost its disk.", "KAFKA-12181",
+         "crash_free"},
     [KAFKA_M64_ELR_SURVIVES_MIN_ISR] =
         {"M64_elr_survives_min_isr",
          "Eligible leader replicas are kept when min.insync.replicas changes.", "KAFKA-16540",
@@ -68,4 +84,8 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
          "A new active controller never fences a broker that it has "
          "not heard of.",
          "KAFKA-18138", "writable"},
+    [KAFKA_M68_BACKOFF_IN_STEP] =
+        {"M68_raft_backoff_in_step",
+         "Candidates that split the vote wait equally long, and split it again.", "KAFKA-18345",
+         "writable"},
 };

@@ -21,6 +21,7 @@
     E(ILLEGAL_GENERATION, 22)                                                                      \
     E(UNKNOWN_MEMBER_ID, 25)                                                                       \
     E(REBALANCE_IN_PROGRESS, 27)                                                                   \
+    E(UNSUPPORTED_VERSION, 35)                                                                     \
     E(INVALID_REPLICATION_FACTOR, 38)                                                              \
     E(NOT_CONTROLLER, 41)                                                                          \
     E(INVALID_REQUEST, 42)                                                                         \
@@ -42,10 +43,14 @@
     E(ELECTION_NOT_NEEDED, 84)                                                                     \
     E(PRODUCER_FENCED, 90)                                                                         \
     E(INVALID_UPDATE_VERSION, 95)                                                                  \
+    E(SNAPSHOT_NOT_FOUND, 98)                                                                      \
     E(UNKNOWN_TOPIC_ID, 100)                                                                       \
     E(DUPLICATE_BROKER_REGISTRATION, 101)                                                          \
     E(INELIGIBLE_REPLICA, 107)                                                                     \
-    E(NEW_LEADER_ELECTED, 108)
+    E(NEW_LEADER_ELECTED, 108)                                                                     \
+    E(INVALID_VOTER_KEY, 125)                                                                      \
+    E(DUPLICATE_VOTER, 126)                                                                        \
+    E(VOTER_NOT_FOUND, 127)
 
 #define E(name, code) KAFKA_##name = (code),
 enum kafka_error { KAFKA_ERRORS(E) };

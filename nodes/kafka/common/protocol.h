@@ -32,6 +32,7 @@
     M(ALTER_PARTITION_REASSIGNMENTS, "AlterPartitionReassignments")                                \
     M(OFFSET_FOR_LEADER_EPOCH, "OffsetForLeaderEpoch")                                             \
     M(FETCH_METADATA, "FetchMetadata")                                                             \
+    M(FETCH_SNAPSHOT, "FetchSnapshot")                                                             \
     M(VOTE, "Vote")                                                                                \
     M(BEGIN_QUORUM_EPOCH, "BeginQuorumEpoch")                                                      \
     M(END_QUORUM_EPOCH, "EndQuorumEpoch")

@@ -70,9 +70,10 @@ static const struct {
     int64_t from; /* This value or a greater one; of a choice its index. */
     uint32_t release;
 } features[] = {
-    {"enable.idempotence", 1, 11},   {"isolation.level", 1, 11},
-    {"group.instance.id", 0, 203},   {"eligible.leader.replicas.version", 1, 400},
-    {"transaction.version", 2, 400}, {"group.protocol", 1, 400},
+    {"enable.idempotence", 1, 11}, {"isolation.level", 1, 11},
+    {"group.instance.id", 0, 203}, {"eligible.leader.replicas.version", 1, 400},
+    {"kraft.version", 1, 309},     {"transaction.version", 2, 400},
+    {"group.protocol", 1, 400},
 };
 
 static void review_features(const struct sim_plan_node *node, struct sim_review *review)

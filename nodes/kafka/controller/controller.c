@@ -1,4 +1,5 @@
 #include "nodes/kafka/controller/controller.h"
+#include "nodes/kafka/checks/quorum.h"
 #include "nodes/kafka/common/settings.h"
 
 static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
@@ -12,6 +13,7 @@ static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
 static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
     [KAFKA_CONTROLLER_ROLE] = {.name = "role", .values = roles},
     [KAFKA_CONTROLLER_EPOCH] = {.name = "term"},
+    [KAFKA_CONTROLLER_VOTERS] = {.name = "voters"},
     [KAFKA_CONTROLLER_BROKERS] = {.name = "active_brokers"},
     [KAFKA_CONTROLLER_OFFLINE] = {.name = "offline_partitions"},
     [KAFKA_CONTROLLER_UNDER_MIN_ISR] = {.name = "under_min_isr_partitions"}};
@@ -20,13 +22,18 @@ static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
 
 static void apply_until(struct kafka_controller *c, struct sim_env *env, int64_t end)
 {
-    for (; c->applied < end; c->applied++) {
-        const struct kafka_metalog_record record =
-            kafka_metalog_read(&c->quorum.log, env, c->applied);
-        if (!record.bytes) {
-            sim_fail(env, "The metadata log is damaged at offset %lld", (long long)c->applied);
+    const struct kafka_metalog *log = &c->quorum.log;
+    struct kafka_metalog_record record;
+    if (c->applied < log->start.offset) {
+        for (struct kafka_in in = kafka_snapshot_records(log, env);
+             kafka_metalog_record_take(&in, &record);) {
+            (void)kafka_image_apply(&c->image, env, record.offset, record.bytes, record.size_bytes);
         }
-        (void)kafka_image_apply(&c->image, env, c->applied, record.bytes, record.size_bytes);
+        c->applied = log->start.offset;
+    }
+    for (; c->applied < end; c->applied++) {
+        record = kafka_metalog_read(log, env, c->applied);
+        (void)kafka_image_apply(&c->image, env, record.offset, record.bytes, record.size_bytes);
     }
 }
 
@@ -139,20 +146,19 @@ static void publish(const struct kafka_controller *c, struct sim_env *env)
 /* Common work after every event. */
 static void settle(struct kafka_controller *c, struct sim_env *env)
 {
-    const int64_t before = c->applied;
     const bool leads = c->quorum.role == KAFKA_QUORUM_LEADER;
     sim_publish(env, KAFKA_CONTROLLER_ROLE, c->quorum.role);
     sim_publish(env, KAFKA_CONTROLLER_EPOCH, c->quorum.ballot.epoch);
+    sim_publish(env, KAFKA_CONTROLLER_VOTERS, kafka_set_size(c->quorum.voters.places));
     if (leads && !c->active) {
         take_office(c, env);
     } else if (!leads && c->active) {
         lose_office(c, env);
     }
-    if (!c->active) {
-        apply_until(c, env, c->quorum.hw);
-    }
+    apply_until(c, env, c->active ? c->quorum.log.end : c->quorum.hw);
     settle_answers(c, env);
-    if (c->applied != before) {
+    if (c->applied != c->published) {
+        c->published = c->applied;
         publish(c, env);
     }
 }
@@ -220,17 +226,24 @@ static void broker_asks(struct kafka_controller *c, struct sim_env *env,
 
 static void boot(struct kafka_controller *c, struct sim_env *env)
 {
-    const struct kafka_quorum_times times = {
+    c->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
+    c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
+    const struct kafka_quorum_config config = {
         .election_ns = kafka_ms(env, KAFKA_CONTROLLER_ELECTION_TIMEOUT),
         .fetch_ns = kafka_ms(env, KAFKA_CONTROLLER_FETCH_TIMEOUT),
         .linger_ns = kafka_ms(env, KAFKA_CONTROLLER_LINGER),
         .request_ns = kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT),
-        .backoff_ns = kafka_ms(env, KAFKA_CONTROLLER_BACKOFF)};
+        .backoff_ns = kafka_ms(env, KAFKA_CONTROLLER_BACKOFF),
+        .fetch_bytes = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_FETCH_BYTES),
+        .snapshot_bytes = (uint64_t)sim_setting(env, KAFKA_CONTROLLER_SNAPSHOT_BYTES),
+        .snapshot_ns = kafka_ms(env, KAFKA_CONTROLLER_SNAPSHOT_INTERVAL),
+        .initial_voters = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_INITIAL_VOTERS),
+        .dynamic = sim_setting(env, KAFKA_CONTROLLER_KRAFT_VERSION) > 0,
+        .rules = c->rules,
+        .bugs = c->bugs};
     c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);
-    c->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
-    c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
     kafka_image_init(&c->image);
-    kafka_quorum_boot(&c->quorum, env, &times, c->bugs);
+    kafka_quorum_boot(&c->quorum, env, &config);
 }
 
 static void controller_event(void *state, struct sim_env *env, const struct sim_event *event)
@@ -266,6 +279,11 @@ const struct sim_node_kind kafka_controller_kind = {
     .streams = true,
     .configuration = &kafka_server_configuration,
     .hears_closing = true,
+    .commands = kafka_quorum_commands,
+    .tells = kafka_quorum_tells,
+    .tell_count = KAFKA_QUORUM_TELLS,
+    .checks = &kafka_quorum_check,
+    .check_count = 1,
     .bugs = kafka_controller_bugs,
     .bug_count = KAFKA_CONTROLLER_BUGS,
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},

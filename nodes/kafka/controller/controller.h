@@ -20,6 +20,7 @@
 enum kafka_controller_fact {
     KAFKA_CONTROLLER_ROLE,
     KAFKA_CONTROLLER_EPOCH,
+    KAFKA_CONTROLLER_VOTERS,
     KAFKA_CONTROLLER_BROKERS,
     KAFKA_CONTROLLER_OFFLINE,
     KAFKA_CONTROLLER_UNDER_MIN_ISR,
@@ -45,9 +46,10 @@ struct kafka_deferred { /* An answer that waits until a record is committed. */
 struct kafka_controller {
     struct kafka_quorum quorum;
     struct kafka_image image;
-    uint64_t bugs;   /* enum kafka_controller_bug */
-    uint64_t rules;  /* enum kafka_rule */
-    int64_t applied; /* The image has all records below this. */
+    uint64_t bugs;     /* enum kafka_controller_bug */
+    uint64_t rules;    /* enum kafka_rule */
+    int64_t applied;   /* The image has all records below this. */
+    int64_t published; /* `applied` when the facts were last published. */
     bool active;
     uint32_t wanted_topics; /* Bit set of enum kafka_own_topic: requested by a broker. */
     uint32_t timers;        /* The first of its own. */

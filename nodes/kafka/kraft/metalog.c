@@ -1,51 +1,80 @@
 #include "nodes/kafka/kraft/metalog.h"
 #include "nodes/kafka/metadata/image.h"
 
-#define RECORD_MAX KAFKA_RECORD_BYTES
-
-void kafka_metalog_load(struct kafka_metalog *log, struct sim_env *env)
+static bool try_read(const struct sim_env *env, int64_t offset, struct kafka_metalog_record *record)
 {
-    const uint64_t end = sim_disk_end(env, KAFKA_FILE_METADATA);
-    *log = (struct kafka_metalog){0};
-    while ((uint64_t)log->end < end) {
-        const struct kafka_metalog_record record = kafka_metalog_read(log, env, log->end);
-        if (!record.bytes) {
-            sim_disk_truncate(env, KAFKA_FILE_METADATA, (uint64_t)log->end);
-            break;
-        }
+    struct kafka_in in = kafka_store_read(env, KAFKA_FILE_METADATA, (uint64_t)offset);
+    return kafka_metalog_record_take(&in, record);
+}
+
+/* Index the records after the snapshot, up to the first damaged one. */
+static void scan(struct kafka_metalog *log, struct sim_env *env)
+{
+    struct kafka_metalog_record record;
+    kafka_epochs_release(&log->epochs, env);
+    log->end = log->start.offset;
+    if (log->end > 0) {
+        kafka_epochs_assign(&log->epochs, env, log->start.epoch, log->end - 1);
+    }
+    const bool matches =
+        log->end == 0 || !try_read(env, log->end - 1, &record) || record.epoch == log->start.epoch;
+    while (matches && try_read(env, log->end, &record) &&
+           record.epoch >= kafka_epochs_last(&log->epochs)) {
         kafka_epochs_assign(&log->epochs, env, record.epoch, log->end++);
     }
-    log->flushed = log->end;
+    sim_disk_truncate(env, KAFKA_FILE_METADATA, (uint64_t)log->end);
+    sim_disk_discard(env, KAFKA_FILE_METADATA, (uint64_t)log->start.offset);
+    log->truncations += !matches;
+    log->flushed = matches && log->flushed > log->start.offset ? log->flushed : log->start.offset;
 }
 
-struct kafka_metalog_record kafka_metalog_read(const struct kafka_metalog *log,
-                                               const struct sim_env *env, int64_t offset)
+void kafka_metalog_adopt(struct kafka_metalog *log, struct sim_env *env, uint64_t position)
 {
-    uint32_t size_bytes;
-    const uint8_t *bytes = sim_disk_read(env, KAFKA_FILE_METADATA, (uint64_t)offset, &size_bytes);
-    if (!bytes || size_bytes < 8 ||
-        sim_get32(bytes) != (uint32_t)sim_hash_bytes(bytes + 4, size_bytes - 4)) {
-        return (struct kafka_metalog_record){.epoch = -1};
+    struct kafka_in in = kafka_store_read(env, KAFKA_FILE_SNAPSHOTS, position);
+    const struct kafka_log_end id = kafka_snapshot_id_take(&in);
+    if (id.offset > log->start.offset) {
+        log->start = id;
+        log->snapshot = position;
+        sim_disk_discard(env, KAFKA_FILE_SNAPSHOTS, position);
+        scan(log, env);
     }
-    return (struct kafka_metalog_record){(int32_t)sim_get32(bytes + 4), bytes + 8, size_bytes - 8};
 }
 
-enum sim_status kafka_metalog_append(struct kafka_metalog *log, struct sim_env *env, int32_t epoch,
-                                     const uint8_t *bytes, uint32_t size_bytes)
+/* The records count as unflushed, because a killed process may have left them in the page cache. */
+void kafka_metalog_load(struct kafka_metalog *log, struct sim_env *env)
 {
-    uint8_t record[8 + RECORD_MAX];
-    assert(size_bytes <= RECORD_MAX);
-    sim_put32(record + 4, (uint32_t)epoch);
-    memcpy(record + 8, bytes, size_bytes);
-    sim_put32(record, (uint32_t)sim_hash_bytes(record + 4, size_bytes + 4));
-    const enum sim_status status =
-        sim_disk_write(env, KAFKA_FILE_METADATA, (uint64_t)log->end, record, size_bytes + 8,
-                       (struct sim_label){(uint64_t)epoch, (uint64_t)log->end});
-    if (status == SIM_OK) {
-        kafka_epochs_assign(&log->epochs, env, epoch, log->end);
-        log->end++;
+    *log = (struct kafka_metalog){0};
+    if (kafka_store_recover(env, KAFKA_FILE_SNAPSHOTS)) {
+        kafka_metalog_adopt(log, env, sim_disk_end(env, KAFKA_FILE_SNAPSHOTS) - 1);
+    } else {
+        scan(log, env);
     }
-    return status;
+    log->flushed = 0;
+}
+
+struct kafka_metalog_record kafka_metalog_read(const struct kafka_metalog *log, struct sim_env *env,
+                                               int64_t offset)
+{
+    struct kafka_metalog_record record;
+    if (offset >= log->end || !try_read(env, offset, &record)) {
+        sim_fail(env, "The metadata log has no record at offset %lld", (long long)offset);
+    }
+    return record;
+}
+
+bool kafka_metalog_append(struct kafka_metalog *log, struct sim_env *env,
+                          const struct kafka_metalog_record *record)
+{
+    uint8_t bytes[KAFKA_METALOG_RECORD_HEADER + KAFKA_RECORD_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    assert(record->offset == log->end);
+    kafka_metalog_record_put(&out, record);
+    assert(!out.full);
+    if (!kafka_store_append(env, KAFKA_FILE_METADATA, bytes, out.size)) {
+        return false;
+    }
+    kafka_epochs_assign(&log->epochs, env, record->epoch, log->end++);
+    return true;
 }
 
 void kafka_metalog_truncate(struct kafka_metalog *log, struct sim_env *env, int64_t from)
@@ -54,7 +83,7 @@ void kafka_metalog_truncate(struct kafka_metalog *log, struct sim_env *env, int6
         sim_disk_truncate(env, KAFKA_FILE_METADATA, (uint64_t)from);
         log->end = from;
         log->flushed = log->flushed < from ? log->flushed : from;
-        log->life++;
+        log->truncations++;
     }
     kafka_epochs_truncate_end(&log->epochs, from);
 }
@@ -64,18 +93,18 @@ struct kafka_log_end kafka_metalog_last(const struct kafka_metalog *log)
     return (struct kafka_log_end){log->end > 0 ? kafka_epochs_last(&log->epochs) : 0, log->end};
 }
 
-/* ---- Flushing: a token is the log's life and its end ---------------------------------------- */
+/* ---- Flushing: a token has the truncations and the end------------------------------------- */
 
 void kafka_metalog_flush(const struct kafka_metalog *log, struct sim_env *env)
 {
-    sim_disk_sync(env,
-                  KAFKA_TOKEN_METALOG | (uint64_t)(log->life & 0xffff) << 40 | (uint64_t)log->end);
+    sim_disk_sync(env, KAFKA_TOKEN_METALOG | (uint64_t)(log->truncations & 0xffff) << 40 |
+                           (uint64_t)log->end);
 }
 
 bool kafka_metalog_synced(struct kafka_metalog *log, uint64_t token)
 {
     const int64_t end = (int64_t)(token & ((UINT64_C(1) << 40) - 1));
-    if ((token >> 40 & 0xffff) != (log->life & 0xffff) || end <= log->flushed) {
+    if ((token >> 40 & 0xffff) != (log->truncations & 0xffff) || end <= log->flushed) {
         return false;
     }
     log->flushed = end;

@@ -114,6 +114,7 @@ struct kafka_image {
 
 enum kafka_record {
     KAFKA_RECORD_LEADER_CHANGE, /* A new active controller. */
+    KAFKA_RECORD_VOTERS,        /* Of the quorum (kraft/voters.c). */
     KAFKA_RECORD_BROKER,        /* RegisterBroker and BrokerRegistrationChange. */
     KAFKA_RECORD_TOPIC,
     KAFKA_RECORD_PARTITION, /* Partition and PartitionChange: all of its new state. */
