@@ -35,7 +35,7 @@ bool export_format_parse(const char *name, enum export_format *format)
 const char *export_model_name(enum export_model model)
 {
     static const char *const names[EXPORT_MODEL_COUNT] = {
-        "any", "register", "list-append", "rw-register", "set", "queue", "counter", "lock"};
+        "any", "register", "list-append", "rw-register", "set", "queue", "counter", "lock", "log"};
     return names[model];
 }
 

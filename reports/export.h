@@ -36,6 +36,7 @@ enum export_model {
     EXPORT_QUEUE,
     EXPORT_COUNTER,
     EXPORT_LOCK,
+    EXPORT_LOG,
     EXPORT_MODEL_COUNT
 };
 const char *export_model_name(enum export_model model);

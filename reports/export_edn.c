@@ -10,6 +10,7 @@
 #include "sim/consistency/history.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 static const char *const types[SIM_OUTCOME_COUNT] = {"invoke", "ok", "fail", "info"};
 
@@ -40,10 +41,46 @@ static void put_value(struct export *x, const struct export_history *h,
     fputs(tuple ? "]" : "", x->out);
 }
 
+/* Write "[0, 7, 1, 8]" as "[0 7][1 8]". */
+static void put_pairs(const char *list, FILE *out)
+{
+    char *end;
+    for (int i = 0; *(list += strcspn(list, "0123456789")); i++, list = end) {
+        fprintf(out, i % 2 ? " %llu]" : "[%llu", strtoull(list, &end, 10));
+    }
+}
+
+/* As jepsen.tests.kafka: [[:send KEY [OFFSET VALUE]]], [[:poll {KEY [[OFFSET VALUE] ...]}]]. */
+static void put_messages(struct export *x, const struct export_history *h,
+                         const struct export_entry *entry)
+{
+    const struct export_operation *o = &h->operations[entry->operation];
+    const struct export_part *part = &h->parts[o->first_part];
+    const bool ok = entry->outcome == SIM_OUTCOME_OK;
+    if (part->function == SIM_POLL && (!ok || !part->list)) {
+        fputs("[[:poll]]", x->out);
+        return;
+    }
+    fputs(part->function == SIM_POLL ? "[[:poll {" : "[[:send ", x->out);
+    export_put_key(x, h, o, part->key);
+    if (part->function == SIM_POLL) {
+        fputs(" [", x->out);
+        put_pairs(part->list, x->out);
+        fputs("]}]]", x->out);
+    } else if (ok) {
+        fprintf(x->out, " [%" PRIu64 " %" PRIu64 "]]]", part->result, part->value);
+    } else {
+        fprintf(x->out, " %" PRIu64 "]]", part->value);
+    }
+}
+
 /* Jepsen calls functions as the checkers call actions. */
 static const char *function_of(const struct export_history *h, const struct export_entry *entry)
 {
     const struct export_part *part = &h->parts[h->operations[entry->operation].first_part];
+    if (h->model == EXPORT_LOG) {
+        return sim_operation_types[part->function].name;
+    }
     return export_is_txn(h->model) ? "txn"
                                    : sim_action_names[sim_operation_types[part->function].action];
 }
@@ -59,7 +96,9 @@ enum sim_status export_edn(struct export *x)
         fprintf(x->out, "{:index %zu, :type :%s, :process %" PRIu64 ", :f :%s, :value ", i,
                 types[entry->outcome], h.operations[entry->operation].process,
                 function_of(&h, entry));
-        if (!export_is_txn(h.model)) {
+        if (h.model == EXPORT_LOG) {
+            put_messages(x, &h, entry);
+        } else if (!export_is_txn(h.model)) {
             put_value(x, &h, entry);
         } else {
             export_put_txn(x, &notation, &h, entry);

@@ -37,6 +37,8 @@ enum sim_function {
     SIM_READ_COUNTER,
     SIM_ACQUIRE,
     SIM_RELEASE,
+    SIM_SEND, /* To a message log. */
+    SIM_POLL, /* `expected` is the offset to begin at; a client continues where it was. */
     SIM_FUNCTION_COUNT
 };
 
@@ -55,7 +57,9 @@ enum sim_object {
     SIM_OBJECT_STACK,
     SIM_OBJECT_COUNTER,
     SIM_OBJECT_LOCK, /* Any process may release it, not only its holder. */
-    SIM_OBJECT_COUNT
+    SIM_OBJECT_COUNT,
+    SIM_OBJECT_LOG =
+        16, /* Messages at offsets. It has a checker of its own, not the models of these. */
 };
 
 enum sim_action {
@@ -235,6 +239,8 @@ static inline void sim_operation_decode(struct sim_operation *operation,
  *     READ_LIST, READ_SET  the elements
  *     READ_COUNTER         the sum
  *     DEQUEUE              the value; 0: the queue was empty
+ *     SEND                 the offset of the message
+ *     POLL                 of each message its offset, then its value
  *     TXN                  of each part that reads, in order: of READ the value, of READ_LIST
  *                          the number of elements and then the elements
  *     a kind's own         one word, or any number if its row says `list`

@@ -58,6 +58,18 @@ Test(objects, show_planted_bugs, .timeout = 60)
     }
 }
 
+Test(objects, message_logs_hold_under_faults_and_duplicate_without_sessions, .timeout = 60)
+{
+    static const char *const sets[] = {"clients[0].operations={\"send\":1,\"poll\":1,\"add\":1}",
+                                       "checks=[\"message_log\"]", "expect={}"};
+    cr_expect_eq(count_verdicts("scenarios/raft/swarm_linearizable.json", sets, 3, 10,
+                                SIM_CHECK_MESSAGE_LOG, SIM_HOLDS),
+                 10);
+    cr_expect_eq(count_verdicts("scenarios/objects/log_duplicates_messages.json", NULL, 0, 5,
+                                SIM_CHECK_MESSAGE_LOG, SIM_VIOLATED),
+                 5);
+}
+
 /* Kinds without such objects refuse them when the scenario is loaded. */
 Test(objects, are_not_everywhere)
 {

@@ -103,6 +103,9 @@ bool kv_query(const struct kv *kv, const struct sim_operation *operation, uint64
     case SIM_READ_SET:
         (void)kv_set(kv, operation->key, result);
         return true;
+    case SIM_POLL:
+        (void)kv_set(kv, operation->key | KV_LOG_KEY, result);
+        return true;
     case SIM_READ_COUNTER:
         *result = kv_counter(kv, operation->key);
         return true;
@@ -179,6 +182,7 @@ static enum sim_answer execute(struct kv *kv, struct sim_env *env,
     case SIM_READ:
     case SIM_READ_LIST:
     case SIM_READ_SET:
+    case SIM_POLL:
     case SIM_READ_COUNTER:
         (void)kv_query(kv, operation, result);
         return SIM_ANSWER_OK;
@@ -290,11 +294,31 @@ static void reply_transaction(const struct kv *kv, struct sim_env *env,
     sim_release(env, words);
 }
 
+/* `length`: of the log when the poll was executed. */
+static void reply_poll(const struct kv *kv, struct sim_env *env,
+                       const struct sim_operation *operation, uint64_t length)
+{
+    enum { MESSAGES_MAX = 16 };
+    uint64_t words[2 * MESSAGES_MAX];
+    uint32_t count = 0;
+    uint32_t end;
+    const uint64_t *messages = prefix(kv, SIM_READ_SET, operation->key | KV_LOG_KEY, length, &end);
+    for (uint64_t offset = operation->expected; offset < end && count < 2 * MESSAGES_MAX;
+         offset++) {
+        words[count++] = offset;
+        words[count++] = messages[offset];
+    }
+    sim_reply_words(env, operation->client, operation->sequence, SIM_ANSWER_OK,
+                    count ? words : NULL, count);
+}
+
 void kv_reply(const struct kv *kv, struct sim_env *env, const struct sim_operation *operation,
               enum sim_answer answer, uint64_t result)
 {
     if (answer == SIM_ANSWER_OK && operation->function == SIM_TXN) {
         reply_transaction(kv, env, operation);
+    } else if (answer == SIM_ANSWER_OK && operation->function == SIM_POLL) {
+        reply_poll(kv, env, operation, result);
     } else if (answer == SIM_ANSWER_OK && sim_operation_types[operation->function].list) {
         uint32_t count;
         const uint64_t *elements = prefix(kv, operation->function, operation->key, result, &count);

@@ -19,7 +19,8 @@
 #define KV_OBJECTS                                                                                 \
     (UINT32_C(1) << SIM_OBJECT_REGISTER | UINT32_C(1) << SIM_OBJECT_LIST |                         \
      UINT32_C(1) << SIM_OBJECT_SET | UINT32_C(1) << SIM_OBJECT_QUEUE |                             \
-     UINT32_C(1) << SIM_OBJECT_COUNTER | UINT32_C(1) << SIM_OBJECT_LOCK)
+     UINT32_C(1) << SIM_OBJECT_COUNTER | UINT32_C(1) << SIM_OBJECT_LOCK |                          \
+     UINT32_C(1) << SIM_OBJECT_LOG)
 
 struct kv {
     struct kv_table values;     /* key, value */

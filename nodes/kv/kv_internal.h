@@ -31,6 +31,9 @@ static inline void kv_list_append(uint64_t *list, uint64_t value)
 
 /* ---- objects.c --------------------------------------------------------------------------- */
 
+/* A message log only grows, as a set does, so it is a row of `sets` with this bit in its key. */
+#define KV_LOG_KEY (UINT64_C(1) << 63)
+
 struct kv_objects {
     struct kv_table sets;   /* As lists, */
     struct kv_table queues; /* the first value first. */

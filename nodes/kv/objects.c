@@ -1,5 +1,5 @@
-/* Sets, queues, counters and locks: apart from the registers and lists, so that a store without
- * them is as small and as fast as if they did not exist. */
+/* Sets, message logs, queues, counters and locks: apart from the registers and lists, so that a
+ * store without them is as small and as fast as if they did not exist. */
 #include "nodes/kv/kv_internal.h"
 
 struct kv_objects *kv_objects_reserve(struct kv *kv, struct sim_env *env)
@@ -71,6 +71,8 @@ static uint64_t *find(struct kv_objects *objects, struct sim_env *env, uint32_t 
     switch (sim_function_object(function)) {
     case SIM_OBJECT_SET:
         return kv_lists_reserve(&objects->sets, env, key, 1);
+    case SIM_OBJECT_LOG:
+        return kv_lists_reserve(&objects->sets, env, key | KV_LOG_KEY, 1);
     case SIM_OBJECT_QUEUE:
         return kv_lists_reserve(&objects->queues, env, key, 1);
     case SIM_OBJECT_COUNTER:
@@ -94,6 +96,10 @@ enum sim_answer kv_objects_change(struct kv *kv, struct sim_env *env,
         if (!contains(object, operation->value)) {
             kv_list_append(object, operation->value);
         }
+        return SIM_ANSWER_OK;
+    case SIM_SEND:
+        *result = object[LIST_COUNT];
+        kv_list_append(object, operation->value);
         return SIM_ANSWER_OK;
     case SIM_ENQUEUE:
         kv_list_append(object, operation->value);

@@ -100,7 +100,7 @@ static bool read_request(struct request *request, int argc, char **argv)
     if (model && !export_model_parse(model, &request->what.model)) {
         fprintf(stderr,
                 "fallacy export: --model: expected register, list-append, rw-register, set, queue, "
-                "counter or lock, got '%s'\n",
+                "counter, lock or log, got '%s'\n",
                 model);
         return false;
     }

@@ -62,17 +62,20 @@ static void violate(struct sim_checks *checks, uint32_t check, const struct sim_
     }
 }
 
-static void judge(struct sim_checks *checks, const struct sim_model *model,
-                  const struct sim_rows *rows)
+static void judge(struct sim_checks *checks, uint32_t check, const struct sim_rows *rows)
 {
-    struct sim_check_state *state = &checks->states[model->number];
+    struct sim_check_state *state = &checks->states[check];
     struct sim_rows_result result;
-    sim_check_rows(model, rows, &budget, &result);
+    if (check == SIM_CHECK_MESSAGE_LOG) {
+        sim_check_log_rows(rows, &budget, &result);
+    } else {
+        sim_check_rows(sim_model_find(sim_check_infos[check].name), rows, &budget, &result);
+    }
     state->exercised += result.exercised;
     if (result.verdict == SIM_VIOLATED) {
-        violate(checks, model->number, rows, &result);
+        violate(checks, check, rows, &result);
     } else if (result.verdict == SIM_UNKNOWN) {
-        sim_check_judge(checks, model->number, SIM_UNKNOWN, result.detail);
+        sim_check_judge(checks, check, SIM_UNKNOWN, result.detail);
     }
     sim_rows_result_release(&result);
 }
@@ -96,7 +99,7 @@ static size_t rows_of_group(struct asked *asked)
 void sim_check_consistency(struct sim_checks *checks)
 {
     const struct sim_world *world = checks->world;
-    bool any = false;
+    bool any = sim_check_watched(checks, SIM_CHECK_MESSAGE_LOG);
     for (size_t m = 0; m < sim_model_count; m++) {
         any = any || sim_check_watched(checks, sim_models[m].number);
     }
@@ -111,10 +114,10 @@ void sim_check_consistency(struct sim_checks *checks)
                                    .count = memory ? rows_of_group(&asked) : 0,
                                    .name = client_name,
                                    .context = &asked};
-    for (size_t m = 0; m < sim_model_count; m++) {
-        const uint32_t check = sim_models[m].number;
+    for (size_t m = 0; m <= sim_model_count; m++) {
+        const uint32_t check = m < sim_model_count ? sim_models[m].number : SIM_CHECK_MESSAGE_LOG;
         if (memory && sim_check_watched(checks, check)) {
-            judge(checks, &sim_models[m], &given);
+            judge(checks, check, &given);
         } else if (!memory) {
             sim_check_judge(checks, check, SIM_UNKNOWN, "no memory to look at the history");
         }

@@ -40,8 +40,9 @@ struct sim_client {
     uint32_t generation; /* Of its pending event: an older one is void. */
     size_t row;          /* Of the open operation in the history. */
     uint64_t sequence;
-    uint32_t step;      /* Scripted: place in the plan's script of its next operation. */
-    uint32_t next_idle; /* Node number, in the workload's list of idle sessions. */
+    uint32_t step;       /* Scripted: place in the plan's script of its next operation. */
+    uint64_t *positions; /* By key - 1: the offset of its next poll; NULL until it has polled. */
+    uint32_t next_idle;  /* Node number, in the workload's list of idle sessions. */
 };
 
 struct sim_workload_state {

@@ -98,9 +98,12 @@ static void begin(struct sim_world *world, uint32_t node, uint64_t due_ns,
                   const struct sim_operation *operation)
 {
     struct sim_client *client = sim_client_of(world, node);
-    const struct sim_history_row row = {.operation = *operation,
-                                        .due_ns = due_ns,
-                                        .group = sim_client_workload(world, client)->target_group};
+    struct sim_history_row row = {.operation = *operation,
+                                  .due_ns = due_ns,
+                                  .group = sim_client_workload(world, client)->target_group};
+    if (operation->function == SIM_POLL) {
+        row.operation.expected = client->positions ? client->positions[operation->key - 1] : 0;
+    }
     const size_t place = sim_row_begin(world, &row);
     if (place == SIZE_MAX) {
         return;

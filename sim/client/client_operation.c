@@ -91,6 +91,22 @@ static void note_known(const struct sim_workload *workload, struct sim_workload_
     }
 }
 
+/* The next poll of the key begins after the last message of this one. */
+static void note_position(struct sim_world *world, struct sim_client *client,
+                          const struct sim_history_row *row)
+{
+    if (row->operation.function != SIM_POLL || row->word_count < 2) {
+        return;
+    }
+    if (!client->positions) {
+        client->positions = sim_world_alloc(world, sim_client_workload(world, client)->key_count *
+                                                       sizeof *client->positions);
+    }
+    if (client->positions) {
+        client->positions[row->operation.key - 1] = row->words[row->word_count - 2] + 1;
+    }
+}
+
 /* Was the operation demanded? Then any answer is progress, because the operation may be a read (if
  * the workload has no writes) or ask for a lock that is held. */
 static bool is_demanded(const struct sim_world *world, const struct sim_client *client)
@@ -116,6 +132,7 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
     switch (outcome) {
     case SIM_OUTCOME_OK:
         world->metrics.operations_ok++;
+        note_position(world, client, row);
         note_known(sim_client_workload(world, client), state, row);
         if (!sim_row_reads(world, row) || is_demanded(world, client)) {
             sim_client_outage_acked(world, sim_client_workload(world, client)->target_group, row);

@@ -36,6 +36,12 @@ const struct sim_operation_type sim_operation_types[SIM_FUNCTION_COUNT] = {
     [SIM_RELEASE] = {"release",
                      "Releases a lock, even one that another session holds; fails if it is free.",
                      .key = {"key"}, .object = SIM_OBJECT_LOCK, .action = SIM_ACTION_RELEASE},
+    [SIM_SEND] = {"send", "Appends a message to a log.", .key = {"key"}, .value = {"value"},
+                  .result = "offset", .object = SIM_OBJECT_LOG},
+    [SIM_POLL] = {"poll",
+                  "Reads the messages of a log that follow those of the client's last poll.",
+                  .key = {"key"}, .result = "offsets and values", .reads = true, .list = true,
+                  .object = SIM_OBJECT_LOG},
 };
 
 #define REGISTERS (UINT32_C(1) << SIM_OBJECT_REGISTER)

@@ -58,6 +58,9 @@ struct sim_rows_result {
  * that are written twice make transactions unknown; in their detail "T5" is row 5. */
 void sim_check_rows(const struct sim_model *model, const struct sim_rows *rows,
                     const struct sim_budget *budget, struct sim_rows_result *result);
+/* The same for the sends and polls of message logs (logs/log.h). */
+void sim_check_log_rows(const struct sim_rows *rows, const struct sim_budget *budget,
+                        struct sim_rows_result *result);
 void sim_rows_result_release(struct sim_rows_result *result);
 
 /* All rows as a history of transactions over lists and registers together: transaction i is row

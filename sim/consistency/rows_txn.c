@@ -1,5 +1,6 @@
 /* Convert the rows of a run to transactions. A row that is not a transaction becomes one with a
  * single part. A compare-and-set that succeeded read what it expected and then wrote. */
+#include "sim/consistency/logs/log.h"
 #include "sim/consistency/rows_internal.h"
 
 #include <inttypes.h>
@@ -40,8 +41,29 @@ static enum sim_status add_part(struct sim_txn_history *h, const struct sim_hist
     return sim_txn_write(h, part->key, part->value);
 }
 
-static enum sim_status add_parts(struct sim_txn_history *h, const struct sim_history_row *row)
+static enum sim_status add_messages(struct sim_log *log, const struct sim_history_row *row)
 {
+    const struct sim_operation *o = &row->operation;
+    enum sim_status status = sim_log_begin(log, log->history->current, SIM_LOG_DATA);
+    if (status == SIM_OK && o->function == SIM_SEND) {
+        return sim_log_send(log, o->key, o->value,
+                            row->outcome == SIM_OUTCOME_OK ? (int64_t)row->result
+                                                           : SIM_LOG_NO_OFFSET);
+    }
+    for (uint32_t i = 0; status == SIM_OK && o->function == SIM_POLL && i + 1 < row->word_count;
+         i += 2) {
+        status = sim_log_poll(log, o->key, row->words[i + 1], (int64_t)row->words[i]);
+    }
+    return status;
+}
+
+/* With a `log`, the history is that of message logs; else that of registers and lists. */
+static enum sim_status add_parts(struct sim_txn_history *h, struct sim_log *log,
+                                 const struct sim_history_row *row)
+{
+    if (log) {
+        return add_messages(log, row);
+    }
     struct sim_part part;
     enum sim_status status = SIM_OK;
     for (uint32_t i = 0; status == SIM_OK && sim_operation_part(&row->operation, i, &part); i++) {
@@ -50,8 +72,9 @@ static enum sim_status add_parts(struct sim_txn_history *h, const struct sim_his
     return status;
 }
 
-static enum sim_status add_events(struct sim_txn_history *h, const struct sim_history_row *rows,
-                                  size_t count, const struct sim_rows_order *order)
+static enum sim_status add_events(struct sim_txn_history *h, struct sim_log *log,
+                                  const struct sim_history_row *rows, size_t count,
+                                  const struct sim_rows_order *order)
 {
     static const enum sim_txn_outcome outcomes[SIM_OUTCOME_COUNT] = {
         [SIM_OUTCOME_OPEN] = SIM_TXN_INFO, /* Its session has continued. */
@@ -67,30 +90,36 @@ static enum sim_status add_events(struct sim_txn_history *h, const struct sim_hi
             assert(status != SIM_OK || txn == row);
         } else {
             sim_txn_return(h, row, outcomes[rows[row].outcome]);
-            status = add_parts(h, &rows[row]);
+            status = add_parts(h, log, &rows[row]);
         }
     }
     for (size_t row = 0; status == SIM_OK && row < count; row++) {
         if (h->txns[row].outcome == SIM_TXN_OPEN) { /* It never ended. */
             sim_txn_return(h, (uint32_t)row, SIM_TXN_OPEN);
-            status = add_parts(h, &rows[row]);
+            status = add_parts(h, log, &rows[row]);
         }
     }
     return status;
 }
 
-enum sim_status sim_txn_history_from_rows(struct sim_txn_history *history,
-                                          const struct sim_rows *given)
+static enum sim_status add_rows(struct sim_txn_history *history, struct sim_log *log,
+                                const struct sim_rows *given)
 {
     const struct sim_history_row *rows = given->rows;
     const size_t count = given->count;
     struct sim_rows_order order;
     enum sim_status status = sim_rows_order(&history->scratch, rows, count, &order);
     if (status == SIM_OK) {
-        status = add_events(history, rows, count, &order);
+        status = add_events(history, log, rows, count, &order);
     }
     sim_rows_order_release(&history->scratch, &order);
     return status;
+}
+
+enum sim_status sim_txn_history_from_rows(struct sim_txn_history *history,
+                                          const struct sim_rows *given)
+{
+    return add_rows(history, NULL, given);
 }
 
 /* Describe the transactions of the contradiction. */
@@ -107,13 +136,33 @@ static void add_witness(const struct sim_rows *rows, const struct sim_consistenc
     }
 }
 
+static const struct sim_consistency_result no_memory = {
+    .verdict = SIM_UNKNOWN, .detail = "the history needs more memory than a check may use"};
+
+/* Releases `found`. */
+static void take_result(const struct sim_rows *rows, struct sim_consistency_result *found,
+                        struct sim_rows_result *result)
+{
+    result->verdict = found->verdict;
+    result->steps = found->steps;
+    (void)snprintf(result->detail, sizeof result->detail, "%s", found->detail);
+    add_witness(rows, found, result->detail);
+    for (uint32_t i = 0; i < found->witness_count; i++) {
+        const uint64_t at_ns = rows->rows[found->witness[i]].return_ns;
+        result->at_ns = at_ns != SIM_NEVER && at_ns > result->at_ns ? at_ns : result->at_ns;
+    }
+    result->witness = found->witness;
+    result->witness_count = found->witness_count;
+    found->witness = NULL;
+    sim_consistency_result_release(found);
+}
+
 void sim_rows_judge_txns(uint32_t isolation, const struct sim_rows *rows,
                          const struct sim_budget *budget, struct sim_rows_result *result)
 {
     struct sim_txn_history history;
     struct sim_txn_witness witness;
-    struct sim_consistency_result found = {
-        .verdict = SIM_UNKNOWN, .detail = "the history needs more memory than a check may use"};
+    struct sim_consistency_result found = no_memory;
     sim_txn_history_init(&history, SIM_TXN_LIST, budget->memory_bytes);
     if (sim_txn_history_from_rows(&history, rows) == SIM_OK) {
         for (uint32_t i = 0; i < history.operation_count; i++) {
@@ -122,17 +171,27 @@ void sim_rows_judge_txns(uint32_t isolation, const struct sim_rows *rows,
         sim_txn_check(&history, isolation, budget, &found, &witness);
         sim_txn_witness_release(&witness);
     }
-    result->verdict = found.verdict;
-    result->steps = found.steps;
-    (void)snprintf(result->detail, sizeof result->detail, "%s", found.detail);
-    add_witness(rows, &found, result->detail);
-    for (uint32_t i = 0; i < found.witness_count; i++) {
-        const uint64_t at_ns = rows->rows[found.witness[i]].return_ns;
-        result->at_ns = at_ns != SIM_NEVER && at_ns > result->at_ns ? at_ns : result->at_ns;
+    take_result(rows, &found, result);
+    sim_txn_history_release(&history);
+}
+
+void sim_check_log_rows(const struct sim_rows *rows, const struct sim_budget *budget,
+                        struct sim_rows_result *result)
+{
+    struct sim_txn_history history;
+    struct sim_log log;
+    struct sim_log_result found = {.result = no_memory};
+    *result = (struct sim_rows_result){.exercised = 0};
+    sim_txn_history_init(&history, SIM_TXN_LOG, budget->memory_bytes);
+    sim_log_init(&log, &history);
+    if (add_rows(&history, &log, rows) == SIM_OK) {
+        sim_log_check(&log, &(struct sim_log_options){.without_final_polls = true}, budget, &found);
     }
-    result->witness = found.witness;
-    result->witness_count = found.witness_count;
-    found.witness = NULL;
-    sim_consistency_result_release(&found);
+    for (size_t i = 0; i < rows->count; i++) {
+        result->exercised +=
+            rows->rows[i].operation.function == SIM_POLL && rows->rows[i].word_count > 0;
+    }
+    take_result(rows, &found.result, result);
+    sim_log_release(&log);
     sim_txn_history_release(&history);
 }

@@ -99,6 +99,9 @@ const struct sim_check_info sim_check_infos[SIM_CHECK_COUNT] = {
     [SIM_CHECK_WRITES_FOLLOW_READS] =
         {"writes_follow_reads",
          "A client that sees a write also sees the writes that its author had seen before."},
+    [SIM_CHECK_MESSAGE_LOG] = {"message_log",
+                               "All sends and polls agree with one log for each key: no message is "
+                               "lost, duplicated, reordered or skipped."},
 };
 
 /* ---- Bounds on measures ---------------------------------------------------------------------- */

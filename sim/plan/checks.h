@@ -54,6 +54,7 @@ enum sim_check {
     SIM_CHECK_MONOTONIC_READS,
     SIM_CHECK_MONOTONIC_WRITES,
     SIM_CHECK_WRITES_FOLLOW_READS,
+    SIM_CHECK_MESSAGE_LOG,
     SIM_CHECK_COUNT
 };
 #define SIM_CHECKS_OF_KIND 256      /* The first check of the group's kind. */

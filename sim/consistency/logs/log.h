@@ -84,6 +84,8 @@ struct sim_log_options {
     /* Also follow sends by the order of their offsets. A log does not isolate transactions that
      * send to several keys, so cycles then do not count as errors. */
     bool ww_deps;
+    /* Consumers did not read to the end, so a message that none has polled is no error. */
+    bool without_final_polls;
 };
 
 struct sim_log_result {

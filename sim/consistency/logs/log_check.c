@@ -45,6 +45,8 @@ bool sim_log_forbids(const struct sim_log *log, const struct sim_log_options *op
     case SIM_LOG_PL_2:
     case SIM_LOG_STRONG_PL_2:
         return !options->ww_deps;
+    case SIM_LOG_UNSEEN:
+        return !options->without_final_polls;
     case SIM_LOG_POLL_SKIP:
     case SIM_LOG_NONMONOTONIC_POLL:
         return !log->subscribed;
