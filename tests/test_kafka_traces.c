@@ -312,7 +312,7 @@ static void truncate_step(const char *op, const cJSON *args, cJSON *got)
     put_error(got, answer.error);
     if (answer.diverging.epoch >= 0) {
         put_pair(got, "diverging", answer.diverging.epoch, answer.diverging.end);
-        kafka_truncate_to_leader(&follower, env, answer.diverging);
+        kafka_log_truncate(&follower, env, kafka_truncation_offset(&follower, answer.diverging));
     } else {
         cJSON_AddNullToObject(got, "diverging");
     }

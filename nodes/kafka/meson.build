@@ -3,6 +3,7 @@ nodes_kinds += ['kafka_broker', 'kafka_controller', 'kafka_producer', 'kafka_con
 nodes_sources += files(
   'common/bugs.c',
   'common/errors.c',
+  'common/fetch.c',
   'common/protocol.c',
   'common/version.c',
   'config/configuration.c',
@@ -55,7 +56,10 @@ nodes_sources += files(
   'broker/observer.c',
   'broker/produce.c',
   'broker/replica.c',
+  'broker/requests.c',
+  'broker/retention.c',
   'broker/serve.c',
+  'broker/storage.c',
 )
 
 nodes_sources += files(
@@ -85,6 +89,7 @@ nodes_sources += files(
   'checks/broker.c',
   'checks/consumer.c',
   'checks/lines.c',
+  'checks/replication.c',
   'checks/producer.c',
   'checks/quorum.c',
   'checks/txn.c',

@@ -9,10 +9,15 @@ static const char *const states[] = {
 static const struct sim_fact facts[KAFKA_BROKER_FACTS] = {
     [KAFKA_BROKER_STATE] = {.name = "state", .values = states},
     [KAFKA_BROKER_EPOCH] = {.name = "broker_epoch"},
-    [KAFKA_BROKER_LEADS] = {.name = "leads"}};
+    [KAFKA_BROKER_LEADS] = {.name = "leads"},
+    [KAFKA_BROKER_QUEUE] = {.name = "request_queue"}};
 
 static const char *const epoch_fields[] = {"partition", "epoch", "start", NULL};
 static const char *const leader_fields[] = {"partition", "leader_epoch", "end", "unclean", NULL};
+static const char *const matched_fields[] = {"partition", NULL};
+static const char *const truncated_fields[] = {"partition", "from", "to", "high_watermark", NULL};
+static const char *const deleted_fields[] = {"partition", "start", NULL};
+static const char *const served_fields[] = {"partition", "offset", "limit", "committed", NULL};
 static const char *const marker_fields[] = {"partition", "producer", "first",
                                             "marker",    "commit",   NULL};
 static const char *const committed_fields[] = {"partition", "leader_epoch", "high_watermark",
@@ -20,6 +25,11 @@ static const char *const committed_fields[] = {"partition", "leader_epoch", "hig
 static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
     [KAFKA_TELL_EPOCH] = {.name = "epoch", .fields = epoch_fields, .quiet = true},
     [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
+    [KAFKA_TELL_MATCHED] = {.name = "matched", .fields = matched_fields, .quiet = true},
+    [KAFKA_TELL_TRUNCATED] = {.name = "truncated", .fields = truncated_fields},
+    [KAFKA_TELL_DELETED] = {.name = "deleted", .fields = deleted_fields, .quiet = true},
+    [KAFKA_TELL_SERVED] = {.name = "served", .fields = served_fields, .quiet = true},
+    [KAFKA_TELL_HALTED] = {.name = "disk_error"},
     [KAFKA_TELL_MARKER] = {.name = "marker", .fields = marker_fields, .quiet = true},
     [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
 
@@ -31,6 +41,7 @@ struct kafka_around kafka_around(const struct kafka_broker *b, const struct sim_
                                  .now_ns = sim_monotonic_ns(env),
                                  .lag_ns = kafka_ms(env, KAFKA_SET_LAG),
                                  .image = &b->image,
+                                 .missing_rules = ~b->rules,
                                  .bugs = b->bugs};
 }
 
@@ -50,8 +61,10 @@ static void message_came(struct kafka_broker *b, struct sim_env *env, const stru
 {
     static void (*const take[KAFKA_MESSAGE_COUNT])(struct kafka_broker *, struct sim_env *,
                                                    const struct sim_event *) = {
-        [KAFKA_PRODUCE] = kafka_produce,
-        [KAFKA_FETCH] = kafka_serve,
+        [KAFKA_PRODUCE] = kafka_admit,
+        [KAFKA_FETCH] = kafka_admit,
+        [KAFKA_OFFSET_FOR_LEADER_EPOCH] = kafka_tell_epoch_ends,
+        [KAFKA_OFFSET_FOR_LEADER_EPOCH_RESPONSE] = kafka_fetched,
         [KAFKA_FETCH_RESPONSE] = kafka_fetched,
         [KAFKA_LIST_OFFSETS] = kafka_tell_offsets,
         [KAFKA_METADATA] = kafka_tell_metadata,
@@ -114,8 +127,16 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
         kafka_save_watermarks(b, env);
         break;
     case KAFKA_TIMER_WRITEBACK:
-        sim_disk_sync(env, 0);
-        sim_timer_set(env, b->timers + timer, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10);
+        kafka_write_back(b, env);
+        break;
+    case KAFKA_TIMER_RETENTION:
+        kafka_apply_retention(b, env);
+        break;
+    case KAFKA_TIMER_DELETIONS:
+        kafka_delete_files(b, env);
+        break;
+    case KAFKA_TIMER_REQUESTS:
+        kafka_run_requests(b, env);
         break;
     case KAFKA_TIMER_FETCH_WAITS:
         kafka_expire_fetches(b, env);
@@ -133,7 +154,7 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
         kafka_settle_produces(b, env);
         break;
     default:
-        kafka_fetch_late(b, env, timer - KAFKA_TIMER_FETCHERS);
+        kafka_fetch_again(b, env, timer - KAFKA_TIMER_FETCHERS);
         break;
     }
 }
@@ -141,7 +162,7 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
 static void tell_committed(struct kafka_slot *slot, struct sim_env *env)
 {
     const struct kafka_replica *r = &slot->replica;
-    if (r->role == KAFKA_LEADER && r->log.hw != slot->told_hw) {
+    if (r->role == KAFKA_LEADER && r->log.hw != slot->told_hw && r->log.hw > r->log.start) {
         const int32_t epoch = kafka_epochs_at(&r->log.epochs, r->log.hw - 1);
         slot->told_hw = r->log.hw;
         sim_tell(env, KAFKA_TELL_COMMITTED,
@@ -167,6 +188,9 @@ static void settle(struct kafka_broker *b, struct sim_env *env)
         }
     }
     b->touched_count = 0;
+    if (b->refetches) {
+        kafka_restart_fetchers(b, env);
+    }
     if (b->proposes && !b->altering) {
         kafka_propose(b, env);
     }
@@ -176,26 +200,22 @@ static void settle(struct kafka_broker *b, struct sim_env *env)
 
 static void boot(struct kafka_broker *b, struct sim_env *env)
 {
-    uint32_t size_bytes = 0;
-    const uint8_t *marker = sim_disk_read(env, KAFKA_FILE_SHUTDOWN, 0, &size_bytes);
     b->self = sim_self(env) - sim_group_member(env, 0);
     if (b->self >= KAFKA_BROKERS_MAX) {
         sim_fail(env, "a cluster has at most %d brokers here", KAFKA_BROKERS_MAX);
     }
     b->timers = sim_timers(env, KAFKA_BROKER_TIMERS);
-    b->incarnation = (uint64_t)sim_random_u32(env) << 32 | sim_random_u32(env);
+    b->incarnation = (uint64_t)sim_random_u32(env) << 32;
+    b->incarnation |= sim_random_u32(env);
     b->epoch = -1;
-    b->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
     b->bugs = kafka_bugs(env, KAFKA_BROKER_BUGS);
-    b->previous_epoch = marker && size_bytes == 8 ? (int64_t)sim_get64(marker) : -1;
-    sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0); /* The next stop may not be clean. */
+    b->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION)) & ~kafka_rules_undone(b->bugs);
+    kafka_storage_boot(b, env);
     kafka_image_init(&b->image);
     kafka_observe(b, env);
     kafka_register(b, env);
-    sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK, kafka_ms(env, KAFKA_SET_LAG) / 2);
-    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
-    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK,
-                  sim_random_between(env, 0, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+    sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK,
+                  kafka_phase(env, kafka_ms(env, KAFKA_SET_LAG) / 2));
 }
 
 static void broker_event(void *state, struct sim_env *env, const struct sim_event *event)
@@ -203,6 +223,8 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     struct kafka_broker *b = state;
     if (event->kind == SIM_EVENT_BOOT) {
         boot(b, env);
+    } else if (event->kind == SIM_EVENT_SYNCED) {
+        kafka_flushed(b, env, event);
     } else if (b->state == KAFKA_STOPPED) {
         return;
     } else if (event->kind == SIM_EVENT_MESSAGE) {

@@ -6,6 +6,9 @@
  *     produce.c     writes of producers; waits for replicas
  *     serve.c       reads of followers and consumers; waits for records
  *     fetcher.c     a follower copies its leader's log
+ *     requests.c    the request queue and quotas
+ *     storage.c     flushes, checkpoints, the clean-shutdown marker
+ *     retention.c   deletes old segments
  *     insync.c      leaders propose changes of the ISR to the controller
  *     client.c      metadata, offsets and producer ids for clients
  *     groups.c      coordinates consumer groups
@@ -14,12 +17,15 @@
 #define NODES_KAFKA_BROKER_BROKER_H
 
 #include "nodes/kafka/broker/replica.h"
+#include "nodes/kafka/broker/requests.h"
+#include "nodes/kafka/broker/storage.h"
 #include "nodes/kafka/config/server.h"
 
 enum kafka_broker_fact {
     KAFKA_BROKER_STATE,
     KAFKA_BROKER_EPOCH,
     KAFKA_BROKER_LEADS,
+    KAFKA_BROKER_QUEUE,
     KAFKA_BROKER_FACTS
 };
 
@@ -33,8 +39,14 @@ enum kafka_broker_command {
 
 /* Notifications to the checks (sim_tell()). */
 enum kafka_broker_tell {
-    KAFKA_TELL_EPOCH,  /* Of the log of a new leader: partition, epoch, start. */
-    KAFKA_TELL_LEADER, /* partition, leader_epoch, end, unclean: after its epochs. */
+    KAFKA_TELL_EPOCH,     /* Of the log of a new leader: partition, epoch, start. */
+    KAFKA_TELL_LEADER,    /* partition, leader_epoch, end, unclean: after its epochs. */
+    KAFKA_TELL_MATCHED,   /* partition: a follower takes its log for a prefix of its leader's. */
+    KAFKA_TELL_TRUNCATED, /* partition, old end, new end, old high watermark */
+    KAFKA_TELL_DELETED,   /* partition, the start that retention is about to give its log */
+    KAFKA_TELL_SERVED, /* partition, first offset and limit of a consumer's fetch, 1: read_committed
+                        */
+    KAFKA_TELL_HALTED, /* After a disk error. */
     KAFKA_TELL_MARKER, /* partition, producer, first offset of the transaction, that of its marker,
                         * 1 for a commit */
     KAFKA_TELL_COMMITTED, /* partition, leader_epoch, high_watermark, epoch of the last record */
@@ -56,6 +68,9 @@ enum kafka_broker_timer {
     KAFKA_TIMER_ALTER,
     KAFKA_TIMER_CHECKPOINT,
     KAFKA_TIMER_WRITEBACK,
+    KAFKA_TIMER_RETENTION,
+    KAFKA_TIMER_DELETIONS,
+    KAFKA_TIMER_REQUESTS,
     KAFKA_TIMER_FETCH_WAITS,
     KAFKA_TIMER_PRODUCE_WAITS,
     KAFKA_TIMER_GROUPS,
@@ -71,6 +86,10 @@ enum kafka_broker_file { KAFKA_FILE_WATERMARKS, KAFKA_FILE_SHUTDOWN, KAFKA_FILE_
 struct kafka_slot { /* A partition that has a replica here. */
     struct kafka_replica replica;
     bool stopped;            /* No more fetches until new metadata arrives. */
+    bool truncating;         /* It must ask OffsetForLeaderEpoch before it fetches. */
+    bool matched;            /* A fetch has succeeded in this leader epoch. */
+    int32_t asked_epoch;     /* The leader epoch at the time of its last request. */
+    int64_t unflushed;       /* Records, for flush.messages. */
     int64_t told_hw;         /* The last one reported to the checks. */
     bool touched;            /* In the list of changed partitions. */
     uint64_t fetch_after_ns; /* No fetch before this time. */
@@ -79,11 +98,14 @@ struct kafka_slot { /* A partition that has a replica here. */
 struct kafka_fetcher { /* Copies all partitions that one broker leads. */
     bool waiting;      /* For an answer. */
     int32_t number;    /* Of the last request. */
+    uint64_t flush;    /* The next request waits for this one. */
+    struct kafka_slot **slots;
+    uint32_t count;
+    uint32_t capacity;
 };
 
 struct kafka_fetch_wait {
     uint32_t node;
-    int32_t replica; /* -1: a consumer. */
     uint64_t deadline_ns;
     uint64_t partitions; /* A bit for each number, modulo 64. */
     uint32_t size_bytes;
@@ -103,6 +125,7 @@ struct kafka_produce_wait {
     uint32_t message; /* The request. */
     int32_t number;
     uint64_t deadline_ns;
+    uint64_t flush; /* The answer also waits for this one. */
     uint32_t count;
     struct kafka_produced *parts;
 };
@@ -135,6 +158,13 @@ struct kafka_broker {
     uint32_t changed_capacity;
 
     struct kafka_fetcher fetchers[KAFKA_BROKERS_MAX]; /* By leader. */
+    bool refetches; /* Their lists of partitions are out of date. */
+    struct kafka_storage storage;
+    struct kafka_requests requests;
+    uint8_t *answer; /* Room for a FetchResponse. */
+    uint32_t answer_capacity;
+    uint32_t answer_size;       /* Of the last one. */
+    uint64_t fetch_deadline_ns; /* Of the timer for waiting fetches; 0: it is not set. */
     struct kafka_fetch_wait *fetch_waits;
     uint32_t fetch_wait_count;
     uint32_t fetch_wait_capacity;
@@ -147,9 +177,10 @@ struct kafka_broker {
     struct kafka_txn *txns; /* The same. */
     uint32_t txn_count;
     uint32_t txn_capacity;
-    int32_t txn_round; /* Number of the last batch of markers. */
-    bool altering;     /* An AlterPartition is in flight. */
-    bool proposes;     /* There is an ISR to change. */
+    int32_t txn_round;    /* Number of the last batch of markers. */
+    bool altering;        /* An AlterPartition is in flight. */
+    int32_t alter_number; /* Of the last one. */
+    bool proposes;        /* There is an ISR to change. */
 };
 
 extern const struct sim_drawing kafka_drawing;
@@ -184,7 +215,6 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
 void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all partitions. */
 /* Delete the log of a partition that was moved away from this broker. */
 void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
-void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
 
 void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 /* Answer the requests whose records are committed, or which have timed out. */
@@ -194,8 +224,13 @@ void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_e
 void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env);
 void kafka_expire_fetches(struct kafka_broker *b, struct sim_env *env);
 
+/* A follower has entered a new leader epoch; it fetches at the end of the event. */
+void kafka_follow(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot);
+void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env);
+void kafka_resume_fetchers(struct kafka_broker *b, struct sim_env *env);
 void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
-void kafka_fetch_late(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
+/* Stop waiting for the last request, and send the next one. */
+void kafka_fetch_again(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
 void kafka_fetch_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
 void kafka_fetched(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 
@@ -205,6 +240,8 @@ void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env);
 
 void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env,
                          const struct sim_event *event);
+void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
+                           const struct sim_event *event);
 void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 /* This broker has begun or ceased to lead a partition, and so perhaps to coordinate groups. */
 void kafka_groups_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition, bool leads);

@@ -7,6 +7,9 @@
  *     ListOffsets             number 4 | partition 4 | latest 4
  *     ListOffsetsResponse     number 4 | partition 4 | error 4 | offset 8
  *
+ *     OffsetForLeaderEpoch    number 4 | replica 4 | (partition 4 | leader epoch 4 | epoch 4)...
+ *     ...Response             number 4 | (partition 4 | error 4 | epoch 4 | end offset 8)...
+ *
  *     InitProducerId          number 4
  *     InitProducerIdResponse  number 4 | producer id 8 | epoch 4
  *
@@ -61,7 +64,8 @@ void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struc
     int error = KAFKA_NOT_LEADER_OR_FOLLOWER;
     if (slot) {
         error = kafka_latest_offset(&slot->replica, true, &offset);
-        if (!latest && error == KAFKA_OFFSET_NOT_AVAILABLE) {
+        if ((!latest || !kafka_has_rule(b->rules, KAFKA_RULE_MONOTONIC_OFFSETS)) &&
+            error == KAFKA_OFFSET_NOT_AVAILABLE) {
             error = KAFKA_NONE;
         }
         offset = latest ? offset : slot->replica.log.start;
@@ -71,6 +75,36 @@ void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struc
     kafka_put32(&out, error);
     kafka_put64(&out, offset);
     kafka_send(env, event->from, KAFKA_LIST_OFFSETS_RESPONSE, &out);
+}
+
+void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
+                           const struct sim_event *event)
+{
+    struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    struct kafka_out out = {.capacity = 4 + 2 * event->size_bytes};
+    out.bytes = sim_alloc(env, out.capacity);
+    if (!out.bytes) {
+        return;
+    }
+    kafka_put32(&out, kafka_take32(&in));
+    (void)kafka_take32(&in); /* Followers and consumers get the same answer. */
+    while (kafka_left(&in) >= 12) {
+        const int32_t partition = kafka_take32(&in);
+        const struct kafka_fetch asker = {.replica = -1, .leader_epoch = kafka_take32(&in)};
+        const int32_t epoch = kafka_take32(&in);
+        const struct kafka_slot *slot = kafka_slot(b, (uint32_t)partition);
+        const int error =
+            slot ? kafka_check_epoch(&slot->replica, &asker) : KAFKA_NOT_LEADER_OR_FOLLOWER;
+        const struct kafka_epoch_end end =
+            error ? (struct kafka_epoch_end){-1, -1}
+                  : kafka_epochs_end_of(&slot->replica.log.epochs, epoch, slot->replica.log.leo);
+        kafka_put32(&out, partition);
+        kafka_put32(&out, error);
+        kafka_put32(&out, end.epoch);
+        kafka_put64(&out, end.end);
+    }
+    kafka_send(env, event->from, KAFKA_OFFSET_FOR_LEADER_EPOCH_RESPONSE, &out);
+    sim_release(env, out.bytes);
 }
 
 /* In Kafka the controller assigns blocks of ids. Here an id contains the broker's epoch, which

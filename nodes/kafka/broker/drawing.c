@@ -32,21 +32,14 @@ static bool entry(const void *state, const struct sim_env *env, uint32_t number,
                   struct sim_entry_id *id)
 {
     const struct kafka_log *records = &kafka_slot(state, number)->replica.log;
-    uint64_t low = sim_disk_begin(env, records->file);
-    uint64_t high = sim_disk_end(env, records->file);
     struct kafka_batch batch;
-    while (low < high && kafka_log_batch(records, env, (low + high) / 2, &batch)) {
-        if (offset < batch.base) {
-            high = (low + high) / 2;
-        } else if (offset >= batch.base + batch.count) {
-            low = (low + high) / 2 + 1;
-        } else {
-            id->term = (uint64_t)batch.epoch;
-            id->digest = kafka_batch_value(&batch, (uint32_t)(offset - batch.base));
-            return true;
-        }
+    if (!kafka_log_batch(records, env, kafka_log_find(records, env, offset), &batch) ||
+        offset < batch.base || offset >= batch.base + batch.count) {
+        return false;
     }
-    return false;
+    id->term = (uint64_t)batch.epoch;
+    id->digest = kafka_batch_value(&batch, (uint32_t)(offset - batch.base));
+    return true;
 }
 
 const struct sim_drawing kafka_drawing = {

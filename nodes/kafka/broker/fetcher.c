@@ -1,166 +1,326 @@
 /* A follower copies its leaders' logs, with one request at a time to each leader for all its
- * partitions. */
+ * partitions. In a new leader epoch it first drops what the leader does not have:
+ *
+ *     0.8         it truncates to its own high watermark
+ *     0.11 - 2.6  it asks where its last epoch ends (OffsetForLeaderEpoch, see client.c)
+ *     since 2.7   every fetch names its last epoch, and the leader reports a divergence */
 #include "nodes/kafka/broker/broker.h"
-#include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/common/fetch.h"
 
-#define REQUEST_BYTES 28 /* Of a partition. */
-
-static bool is_due(const struct kafka_slot *slot, uint32_t leader, uint64_t now_ns)
+static void tell_truncated(struct sim_env *env, const struct kafka_replica *r,
+                           const struct kafka_log *before)
 {
-    return slot && slot->replica.role == KAFKA_FOLLOWER &&
-           slot->replica.leader == (int32_t)leader && !slot->stopped &&
-           slot->fetch_after_ns <= now_ns;
+    if (r->log.leo != before->leo) {
+        sim_tell(env, KAFKA_TELL_TRUNCATED,
+                 (uint64_t[]){r->partition, (uint64_t)before->leo, (uint64_t)r->log.leo,
+                              (uint64_t)before->hw},
+                 4);
+    }
 }
 
-static void put_partition(struct kafka_out *out, const struct kafka_replica *r, uint64_t bugs)
+static void truncate_to(struct sim_env *env, struct kafka_replica *r, int64_t offset)
 {
-    const bool epochs = !kafka_has_bug(bugs, KAFKA_M03_NO_EPOCH_IN_FETCH);
-    kafka_put32(out, (int32_t)r->partition);
-    kafka_put64(out, r->log.leo);
-    kafka_put32(out, epochs ? r->leader_epoch : -1);
-    kafka_put32(out, epochs ? kafka_epochs_last(&r->log.epochs) : -1);
-    kafka_put64(out, r->log.hw);
+    const struct kafka_log before = r->log;
+    kafka_log_truncate(&r->log, env, offset);
+    tell_truncated(env, r, &before);
 }
 
-/* The number of partitions due for a fetch; if there are none, also the time of the next one. */
-static uint32_t count_due(const struct kafka_broker *b, uint32_t leader, uint64_t now_ns,
-                          uint64_t *next_ns)
+void kafka_follow(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot)
 {
-    uint32_t count = 0;
-    *next_ns = SIM_NEVER;
-    for (uint32_t i = 0; i < b->image.partition_count; i++) {
-        const struct kafka_slot *slot = kafka_slot(b, i);
-        if (is_due(slot, leader, now_ns)) {
-            count++;
-        } else if (is_due(slot, leader, SIM_NEVER) && slot->fetch_after_ns < *next_ns) {
-            *next_ns = slot->fetch_after_ns;
+    struct kafka_replica *r = &slot->replica;
+    slot->stopped = slot->matched = slot->truncating = false;
+    slot->fetch_after_ns = 0;
+    b->refetches = true;
+    if (!kafka_has_rule(b->rules, KAFKA_RULE_LEADER_EPOCHS)) {
+        truncate_to(env, r, r->leader >= 0 ? r->log.hw : r->log.leo);
+    } else if (!kafka_has_rule(b->rules, KAFKA_RULE_DIVERGING_EPOCH)) {
+        slot->truncating = r->log.epochs.count > 0;
+    }
+}
+
+/* ---- Requests ------------------------------------------------------------------------------ */
+
+static bool follows(const struct kafka_slot *slot, uint32_t leader)
+{
+    return slot->replica.role == KAFKA_FOLLOWER && slot->replica.leader == (int32_t)leader &&
+           !slot->stopped;
+}
+
+void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
+{
+    b->refetches = false;
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        b->fetchers[i].count = 0;
+    }
+    for (uint32_t i = 0; i < b->slot_capacity; i++) {
+        struct kafka_slot *slot = b->slots[i];
+        if (slot && slot->replica.role == KAFKA_FOLLOWER && slot->replica.leader >= 0) {
+            struct kafka_fetcher *f = &b->fetchers[slot->replica.leader];
+            if (kafka_grow(env, &f->slots, &f->capacity, f->count, sizeof *f->slots)) {
+                f->slots[f->count++] = slot;
+            }
         }
     }
-    return count;
+    kafka_resume_fetchers(b, env);
 }
 
-void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t leader)
+void kafka_resume_fetchers(struct kafka_broker *b, struct sim_env *env)
 {
-    struct kafka_fetcher *fetcher = &b->fetchers[leader];
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        kafka_fetch_from(b, env, i);
+    }
+}
+
+static void put_partition(struct kafka_out *out, struct kafka_slot *slot, uint64_t rules)
+{
+    const struct kafka_replica *r = &slot->replica;
+    const int32_t epoch = kafka_has_rule(rules, KAFKA_RULE_FENCED_FETCH) ? r->leader_epoch : -1;
+    const int32_t last = kafka_epochs_last(&r->log.epochs);
+    slot->asked_epoch = r->leader_epoch;
+    if (slot->truncating) {
+        kafka_put32(out, (int32_t)r->partition);
+        kafka_put32(out, epoch);
+        kafka_put32(out, last);
+    } else {
+        const struct kafka_fetch_part part = {
+            .partition = r->partition,
+            .offset = r->log.leo,
+            .leader_epoch = epoch,
+            .last_epoch = kafka_has_rule(rules, KAFKA_RULE_DIVERGING_EPOCH) ? last : -1,
+            .hw = r->log.hw};
+        kafka_put_fetch_part(out, &part);
+    }
+}
+
+/* Send OffsetForLeaderEpoch for the due partitions that are truncating, or Fetch for the others. */
+static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t leader, bool truncating)
+{
+    struct kafka_fetcher *f = &b->fetchers[leader];
     const uint64_t now_ns = sim_monotonic_ns(env);
-    const uint32_t timer = b->timers + KAFKA_TIMER_FETCHERS + leader;
-    uint64_t next_ns;
-    if (fetcher->waiting || leader == b->self) {
-        return;
-    }
-    const uint32_t count = count_due(b, leader, now_ns, &next_ns);
-    if (count == 0) {
-        if (next_ns != SIM_NEVER) {
-            sim_timer_set(env, timer, next_ns - now_ns);
-        }
-        return;
-    }
-    struct kafka_out out = {.capacity = 24 + REQUEST_BYTES * count};
+    const struct kafka_fetch_header header = {
+        .number = ++f->number,
+        .replica = (int32_t)b->self,
+        .broker_epoch = kafka_has_rule(b->rules, KAFKA_RULE_REPLICA_EPOCH) ? b->epoch : -1,
+        .wait_ms = (uint32_t)sim_setting(env, KAFKA_SET_FETCH_WAIT)};
+    struct kafka_out out = {.capacity =
+                                KAFKA_FETCH_HEADER_BYTES + KAFKA_FETCH_PART_BYTES * f->count};
     out.bytes = sim_alloc(env, out.capacity);
     if (!out.bytes) {
         return;
     }
-    kafka_put32(&out, ++fetcher->number);
-    kafka_put32(&out, (int32_t)b->self);
-    kafka_put64(&out, b->epoch);
-    kafka_put32(&out, (int32_t)sim_setting(env, KAFKA_SET_FETCH_WAIT));
-    kafka_put32(&out, false);
-    for (uint32_t i = 0; i < b->image.partition_count; i++) {
-        if (is_due(kafka_slot(b, i), leader, now_ns)) {
-            put_partition(&out, &kafka_slot(b, i)->replica, b->bugs);
-        }
+    if (truncating) {
+        kafka_put32(&out, header.number);
+        kafka_put32(&out, header.replica);
+    } else {
+        kafka_put_fetch_header(&out, &header);
     }
-    kafka_send(env, sim_group_member(env, leader), KAFKA_FETCH, &out);
+    /* The order rotates, so that a full answer does not starve the last partitions (KIP-74). */
+    for (uint32_t n = 0, i = (uint32_t)f->number % f->count; n < f->count; n++) {
+        struct kafka_slot *slot = f->slots[i];
+        if (follows(slot, leader) && slot->fetch_after_ns <= now_ns &&
+            slot->truncating == truncating) {
+            put_partition(&out, slot, b->rules);
+        }
+        i = i + 1 < f->count ? i + 1 : 0;
+    }
+    kafka_send(env, sim_group_member(env, leader),
+               truncating ? KAFKA_OFFSET_FOR_LEADER_EPOCH : KAFKA_FETCH, &out);
     sim_release(env, out.bytes);
-    fetcher->waiting = true;
-    sim_timer_set(env, timer, kafka_ms(env, KAFKA_SET_SOCKET_TIMEOUT));
+    f->waiting = true;
 }
 
-/* A request has timed out, or a pause is over. */
-void kafka_fetch_late(struct kafka_broker *b, struct sim_env *env, uint32_t leader)
+void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t leader)
+{
+    const struct kafka_fetcher *f = &b->fetchers[leader];
+    if (f->waiting || f->count == 0 || f->flush > b->storage.flushed) {
+        return;
+    }
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    uint64_t due_ns = SIM_NEVER;
+    bool truncating = false;
+    for (uint32_t i = 0; i < f->count; i++) {
+        const struct kafka_slot *slot = f->slots[i];
+        if (follows(slot, leader)) {
+            due_ns = slot->fetch_after_ns < due_ns ? slot->fetch_after_ns : due_ns;
+            truncating = truncating || (slot->truncating && slot->fetch_after_ns <= now_ns);
+        }
+    }
+    if (due_ns <= now_ns) {
+        ask(b, env, leader, truncating);
+        due_ns = now_ns + kafka_ms(env, KAFKA_SET_SOCKET_TIMEOUT);
+    }
+    if (due_ns != SIM_NEVER) {
+        sim_timer_set(env, b->timers + KAFKA_TIMER_FETCHERS + leader, due_ns - now_ns);
+    }
+}
+
+void kafka_fetch_again(struct kafka_broker *b, struct sim_env *env, uint32_t leader)
 {
     b->fetchers[leader].waiting = false;
     kafka_fetch_from(b, env, leader);
 }
 
-/* The leader's process has ended: retry after a pause. */
+static void back_off(struct sim_env *env, struct kafka_slot *slot)
+{
+    slot->fetch_after_ns = sim_monotonic_ns(env) + kafka_ms(env, KAFKA_SET_FETCH_BACKOFF);
+}
+
 void kafka_fetch_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
 {
     const uint32_t leader = node - sim_group_member(env, 0);
-    if (leader >= sim_group_size(env) || !b->fetchers[leader].waiting) {
-        return;
-    }
-    for (uint32_t i = 0; i < b->image.partition_count; i++) {
-        struct kafka_slot *slot = kafka_slot(b, i);
-        if (slot && slot->replica.leader == (int32_t)leader) {
-            slot->fetch_after_ns = sim_monotonic_ns(env) + kafka_ms(env, KAFKA_SET_FETCH_BACKOFF);
+    if (leader < sim_group_size(env) && b->fetchers[leader].waiting) {
+        for (uint32_t i = 0; i < b->fetchers[leader].count; i++) {
+            back_off(env, b->fetchers[leader].slots[i]);
         }
+        kafka_fetch_again(b, env, leader);
     }
-    kafka_fetch_late(b, env, leader);
 }
 
 /* ---- Answers ------------------------------------------------------------------------------- */
 
-struct part { /* Of an answer. */
-    int32_t error;
-    int64_t offset; /* Offset and epoch of the request. */
-    int32_t epoch;  /* As above. */
-    int64_t hw;
-    int64_t start;
-    struct kafka_epoch_end diverging;
-    const uint8_t *bytes;
-    uint32_t size_bytes;
-};
-
-static void take_batches(struct kafka_replica *r, struct sim_env *env, const struct part *part)
+/* Did the follower ask in its current leader epoch (KAFKA-18991)? */
+static bool is_current(const struct kafka_broker *b, const struct kafka_slot *slot, uint32_t leader)
 {
-    struct kafka_in in = kafka_in(part->bytes, part->size_bytes);
-    struct kafka_batch batch;
-    /* The bytes may have been read from the leader's file after it was cut (KAFKA-18723). */
-    while (kafka_left(&in) > 0 && kafka_batch_read(&in, &batch) && batch.base == r->log.leo &&
-           batch.epoch <= r->leader_epoch && kafka_log_append(&r->log, env, &batch) == SIM_OK) {
-    }
+    return follows(slot, leader) && (slot->asked_epoch == slot->replica.leader_epoch ||
+                                     kafka_has_bug(b->bugs, KAFKA_M62_STALE_ANSWER));
 }
 
-static void failed(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
-                   const struct part *part)
+static void refused(struct sim_env *env, struct kafka_slot *slot, int32_t error)
 {
-    struct kafka_log *log = &slot->replica.log;
-    if (part->error == KAFKA_FENCED_LEADER_EPOCH && part->epoch == slot->replica.leader_epoch) {
-        slot->stopped = true;
-    } else if (part->error == KAFKA_OFFSET_OUT_OF_RANGE && part->diverging.end < log->leo) {
-        kafka_log_truncate(log, env, part->diverging.end); /* The leader's log is shorter. */
-    } else if (part->error == KAFKA_OFFSET_OUT_OF_RANGE && part->start > log->leo) {
-        kafka_log_restart_at(log, env, part->start);
-    } else {
-        slot->fetch_after_ns = sim_monotonic_ns(env) + kafka_ms(env, KAFKA_SET_FETCH_BACKOFF);
-    }
+    slot->stopped =
+        error == KAFKA_FENCED_LEADER_EPOCH && slot->asked_epoch == slot->replica.leader_epoch;
+    back_off(env, slot);
 }
 
-static int64_t clamp(int64_t value, int64_t low, int64_t high)
-{
-    return value < low ? low : value > high ? high : value;
-}
-
-static void take_part(struct kafka_broker *b, struct sim_env *env, uint32_t leader,
-                      struct kafka_slot *slot, const struct part *part)
+static void out_of_range(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                         const struct kafka_fetched_part *part)
 {
     struct kafka_replica *r = &slot->replica;
-    if (r->role != KAFKA_FOLLOWER || r->leader != (int32_t)leader || part->offset != r->log.leo ||
-        (part->epoch != r->leader_epoch && !kafka_has_bug(b->bugs, KAFKA_M62_STALE_ANSWER) &&
-         !kafka_has_bug(b->bugs, KAFKA_M03_NO_EPOCH_IN_FETCH))) {
-        return; /* The answer to an outdated request (KAFKA-18991). */
-    }
-    if (part->error) {
-        failed(b, env, slot, part);
-    } else if (part->diverging.epoch >= 0) {
-        if (part->diverging.end < r->log.leo ||
-            !kafka_has_bug(b->bugs, KAFKA_M07_EPOCH_TAIL_KEPT)) {
-            kafka_truncate_to_leader(&r->log, env, part->diverging);
+    const struct kafka_log before = r->log;
+    if (part->diverging.end < r->log.leo) { /* The leader's log is shorter. */
+        truncate_to(env, r, part->diverging.end);
+    } else if (part->start > r->log.leo) { /* Retention has passed the follower. */
+        kafka_log_restart_at(&r->log, env, part->start);
+        if (kafka_has_bug(b->bugs, KAFKA_M12_HW_NOT_RESET)) {
+            r->log.hw = before.hw;
         }
+        tell_truncated(env, r, &before);
     } else {
-        take_batches(r, env, part);
-        r->log.hw = clamp(part->hw, r->log.start, r->log.leo); /* It may decrease. */
+        back_off(env, slot);
+    }
+}
+
+static void take_hw(struct kafka_log *log, int64_t hw)
+{
+    log->hw = hw < log->start ? log->start : hw > log->leo ? log->leo : hw; /* It may decrease. */
+}
+
+static void diverges(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
+                     const struct kafka_fetched_part *part)
+{
+    if (kafka_has_bug(b->bugs, KAFKA_M11_HW_BEFORE_TRUNCATION)) {
+        take_hw(&r->log, part->hw);
+    }
+    if (part->diverging.end < r->log.leo || !kafka_has_bug(b->bugs, KAFKA_M07_EPOCH_TAIL_KEPT)) {
+        truncate_to(env, r, kafka_truncation_offset(&r->log, part->diverging));
+    }
+}
+
+static void take_batches(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                         struct kafka_in in)
+{
+    struct kafka_replica *r = &slot->replica;
+    const bool fenced = kafka_has_rule(b->rules, KAFKA_RULE_FENCED_FETCH);
+    struct kafka_batch batch;
+    /* A batch of a later epoch was read after the leader truncated its log (KAFKA-18723). */
+    while (kafka_left(&in) > 0 && kafka_batch_read(&in, &batch) && batch.base <= r->log.leo &&
+           batch.base + batch.count > r->log.leo && (batch.epoch <= r->leader_epoch || !fenced)) {
+        /* Only a follower that has diverged unnoticed continues in the middle of a batch. */
+        const uint32_t skipped = (uint32_t)(r->log.leo - batch.base);
+        batch.base += skipped;
+        batch.count -= skipped;
+        batch.values += 8 * (size_t)skipped;
+        if (!kafka_store(b, env, slot, &batch)) {
+            break;
+        }
+    }
+}
+
+static void take_records(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                         const struct kafka_fetched_part *part)
+{
+    struct kafka_replica *r = &slot->replica;
+    if (!slot->matched) {
+        slot->matched = true;
+        sim_tell(env, KAFKA_TELL_MATCHED, (uint64_t[]){r->partition}, 1);
+    }
+    take_batches(b, env, slot, part->batches);
+    take_hw(&r->log, part->hw);
+    if (part->start > r->log.start && part->start <= r->log.hw) {
+        kafka_delete_records(b, env, slot, part->start);
+    }
+    if (sim_setting(env, KAFKA_SET_SELECTOR)) {
+        kafka_touch(b, env, r->partition); /* Consumers may be waiting here. */
+    }
+}
+
+static void take_fetched(struct kafka_broker *b, struct sim_env *env, uint32_t leader,
+                         struct kafka_in *in)
+{
+    struct kafka_fetched_part part;
+    while (kafka_take_fetched_part(in, &part)) {
+        struct kafka_slot *slot = kafka_slot(b, part.partition);
+        const bool regardless =
+            part.diverging.epoch >= 0 && kafka_has_bug(b->bugs, KAFKA_M09_LATE_TRUNCATION);
+        if (!slot || !(regardless ||
+                       (is_current(b, slot, leader) && part.offset == slot->replica.log.leo))) {
+            continue;
+        }
+        if (part.error == KAFKA_OFFSET_OUT_OF_RANGE) {
+            out_of_range(b, env, slot, &part);
+        } else if (part.error) {
+            refused(env, slot, part.error);
+        } else if (part.diverging.epoch >= 0) {
+            diverges(b, env, &slot->replica, &part);
+        } else {
+            take_records(b, env, slot, &part);
+        }
+    }
+}
+
+static void take_epoch_end(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                           struct kafka_epoch_end end)
+{
+    struct kafka_replica *r = &slot->replica;
+    slot->truncating = false;
+    if (end.epoch < 0) {
+        truncate_to(env, r, r->log.hw);
+    } else if (!kafka_has_rule(b->rules, KAFKA_RULE_FLOOR_EPOCH)) {
+        truncate_to(env, r, end.end < r->log.leo ? end.end : r->log.leo);
+    } else {
+        /* If the follower never had that epoch, it asks again about an earlier one (KIP-279). */
+        const int32_t own = kafka_epochs_end_of(&r->log.epochs, end.epoch, r->log.leo).epoch;
+        truncate_to(env, r, kafka_truncation_offset(&r->log, end));
+        slot->truncating = own >= 0 && own != end.epoch && r->log.epochs.count > 0;
+    }
+}
+
+static void take_epoch_ends(struct kafka_broker *b, struct sim_env *env, uint32_t leader,
+                            struct kafka_in *in)
+{
+    while (kafka_left(in) > 0 && !in->bad) {
+        struct kafka_slot *slot = kafka_slot(b, (uint32_t)kafka_take32(in));
+        const int32_t error = kafka_take32(in);
+        struct kafka_epoch_end end = {.epoch = kafka_take32(in)};
+        end.end = kafka_take64(in);
+        if (in->bad || !slot || !is_current(b, slot, leader)) {
+            continue;
+        }
+        if (error) {
+            refused(env, slot, error);
+        } else {
+            take_epoch_end(b, env, slot, end);
+        }
     }
 }
 
@@ -173,23 +333,8 @@ void kafka_fetched(struct kafka_broker *b, struct sim_env *env, const struct sim
         number != b->fetchers[leader].number) {
         return;
     }
-    while (kafka_left(&in) > 0 && !in.bad) {
-        struct part part;
-        const uint32_t partition = (uint32_t)kafka_take32(&in);
-        part.error = kafka_take32(&in);
-        part.offset = kafka_take64(&in);
-        part.epoch = kafka_take32(&in);
-        part.hw = kafka_take64(&in);
-        part.start = kafka_take64(&in);
-        part.diverging.epoch = kafka_take32(&in);
-        part.diverging.end = kafka_take64(&in);
-        part.size_bytes = (uint32_t)kafka_take32(&in);
-        part.bytes = kafka_take_bytes(&in, part.size_bytes);
-        struct kafka_slot *slot = kafka_slot(b, partition);
-        if (part.bytes && slot) {
-            take_part(b, env, leader, slot, &part);
-        }
-    }
-    b->fetchers[leader].waiting = false;
-    kafka_fetch_from(b, env, leader);
+    (event->message_kind == KAFKA_FETCH_RESPONSE ? take_fetched : take_epoch_ends)(b, env, leader,
+                                                                                   &in);
+    b->fetchers[leader].flush = kafka_flush_stored(b, env);
+    kafka_fetch_again(b, env, leader);
 }

@@ -1,9 +1,10 @@
 /* Leaders propose changes of their in-sync replicas to the controller: one request at a time, with
  * all pending changes.
  *
- *     AlterPartition          broker 4 | broker epoch 8 | (partition 4 | leader epoch 4 |
+ *     AlterPartition          number 4 | broker 4 | broker epoch 8 |
+ *                             (partition 4 | leader epoch 4 |
  *                             partition epoch 4 | ISR 8 | broker epoch 8 of each member)...
- *     AlterPartitionResponse  error 4 | (partition 4 | error 4 | leader epoch 4 |
+ *     AlterPartitionResponse  error 4 | number 4 | (partition 4 | error 4 | leader epoch 4 |
  *                             partition epoch 4 | ISR 8)...
  */
 #include "nodes/kafka/broker/broker.h"
@@ -27,6 +28,9 @@ void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env)
 /* The broker epoch of a member, as the leader knows it; -1 if unknown. */
 static int64_t epoch_of(const struct kafka_broker *b, const struct kafka_replica *r, int32_t broker)
 {
+    if (!(r->isr & kafka_bit(broker))) {
+        return r->joining_epoch;
+    }
     for (uint32_t i = 0; i < r->replica_count; i++) {
         if (r->replicas[i] == broker && broker != (int32_t)b->self) {
             return r->followers[i].broker_epoch >= 0 ? r->followers[i].broker_epoch : -1;
@@ -56,11 +60,13 @@ void kafka_propose(struct kafka_broker *b, struct sim_env *env)
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     uint32_t count = 0;
     b->proposes = false;
+    kafka_put32(&out, ++b->alter_number);
     kafka_put32(&out, (int32_t)b->self);
     kafka_put64(&out, b->epoch);
     for (uint32_t i = 0; i < b->image.partition_count; i++) {
         const struct kafka_slot *slot = kafka_slot(b, i);
-        if (!slot || !slot->replica.pending || slot->replica.role != KAFKA_LEADER) {
+        if (!slot || !slot->replica.pending || slot->replica.superseded ||
+            slot->replica.role != KAFKA_LEADER) {
             continue;
         }
         if (out.capacity - out.size < 20 + 8 * KAFKA_REPLICAS_MAX) {
@@ -72,6 +78,8 @@ void kafka_propose(struct kafka_broker *b, struct sim_env *env)
     }
     if (count > 0) {
         b->altering = true;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_ALTER,
+                      kafka_ms(env, KAFKA_SET_CONTROLLER_TIMEOUT));
         kafka_send(env, sim_group_member_of(env, group, b->controller), KAFKA_ALTER_PARTITION,
                    &out);
     }
@@ -89,7 +97,9 @@ static void take_answer(struct kafka_broker *b, struct sim_env *env, struct kafk
         return;
     }
     if (error) {
-        b->proposes = kafka_isr_refused(r, error) == KAFKA_RETRY || b->proposes;
+        const enum kafka_refused then = kafka_isr_refused(r, error);
+        r->superseded = then == KAFKA_WAIT && partition_epoch > r->partition_epoch;
+        b->proposes = b->proposes || then == KAFKA_RETRY;
     } else if (leader_epoch == r->leader_epoch && partition_epoch >= r->partition_epoch) {
         kafka_isr_committed(r, &around, isr, partition_epoch);
         kafka_touch(b, env, r->partition);
@@ -106,6 +116,10 @@ void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim
         sim_timer_set(env, b->timers + KAFKA_TIMER_ALTER, RETRY_NS);
         return;
     }
+    if (kafka_take32(&in) != b->alter_number) {
+        return; /* A later request may still change the ISR. */
+    }
+    sim_timer_cancel(env, b->timers + KAFKA_TIMER_ALTER);
     while (kafka_left(&in) > 0 && !in.bad) {
         struct kafka_replica none = {0};
         struct kafka_slot *slot = kafka_slot(b, (uint32_t)kafka_take32(&in));

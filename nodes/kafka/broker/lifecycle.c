@@ -61,17 +61,6 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
     beat_after(b, env, RETRY_NS);
 }
 
-static void stop(struct kafka_broker *b, struct sim_env *env)
-{
-    uint8_t epoch[8];
-    sim_put64(epoch, (uint64_t)b->epoch);
-    kafka_save_watermarks(b, env);
-    (void)!sim_disk_write(env, KAFKA_FILE_SHUTDOWN, 0, epoch, sizeof epoch, (struct sim_label){0});
-    sim_disk_sync(env, 0);
-    b->state = KAFKA_STOPPED;
-    sim_exit(env);
-}
-
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
@@ -84,7 +73,7 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
     }
     if (b->state == KAFKA_STOPPING) {
         if (may_stop) {
-            stop(b, env);
+            kafka_stop(b, env);
         } else {
             beat_after(b, env, 50 * SIM_MS);
         }
@@ -97,8 +86,12 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
             beat_after(b, env, HASTE_NS);
         }
     } else {
+        const uint64_t interval_ns = kafka_ms(env, KAFKA_SET_HEARTBEAT);
+        beat_after(b, env,
+                   fenced                     ? HASTE_NS
+                   : b->state == KAFKA_FENCED ? kafka_phase(env, interval_ns)
+                                              : interval_ns);
         b->state = fenced ? KAFKA_FENCED : KAFKA_RUNNING;
-        beat_after(b, env, fenced ? HASTE_NS : kafka_ms(env, KAFKA_SET_HEARTBEAT));
     }
 }
 

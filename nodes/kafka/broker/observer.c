@@ -67,48 +67,6 @@ static void controller_found(struct kafka_broker *b, struct sim_env *env, uint32
 
 /* ---- Roles --------------------------------------------------------------------------------- */
 
-static int64_t saved_watermark(struct sim_env *env, uint32_t partition)
-{
-    uint32_t size_bytes = 0;
-    const uint8_t *bytes = sim_disk_read(env, KAFKA_FILE_WATERMARKS, 0, &size_bytes);
-    return bytes && 8 * partition + 8 <= size_bytes ? (int64_t)sim_get64(bytes + 8 * partition) : 0;
-}
-
-void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env)
-{
-    const uint32_t size_bytes = 8 * b->image.partition_count;
-    uint8_t *bytes = size_bytes > 0 ? sim_alloc(env, size_bytes) : NULL;
-    for (uint32_t i = 0; bytes && i < b->image.partition_count; i++) {
-        const struct kafka_slot *slot = kafka_slot(b, i);
-        sim_put64(bytes + 8 * i, slot ? (uint64_t)slot->replica.log.hw : 0);
-    }
-    if (bytes) {
-        (void)!sim_disk_write(env, KAFKA_FILE_WATERMARKS, 0, bytes, size_bytes,
-                              (struct sim_label){0});
-        sim_release(env, bytes);
-    }
-    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
-}
-
-/* The replica of a partition that is assigned to this broker. */
-static struct kafka_slot *open_slot(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
-{
-    struct kafka_slot *slot = kafka_slot(b, partition);
-    if (slot || !kafka_grow(env, &b->slots, &b->slot_capacity, partition, sizeof *b->slots)) {
-        return slot;
-    }
-    slot = sim_alloc(env, sizeof *slot);
-    if (slot) {
-        struct kafka_log *log = &slot->replica.log;
-        b->slots[partition] = slot;
-        kafka_replica_init(&slot->replica, partition);
-        kafka_log_load(log, env, KAFKA_FILE_LOGS + KAFKA_LOG_FILES * partition);
-        log->hw = saved_watermark(env, partition);
-        log->hw = log->hw < log->start ? log->start : log->hw > log->leo ? log->leo : log->hw;
-    }
-    return slot;
-}
-
 /* Report the log of a new leader to the checks. */
 static void tell_leader(const struct kafka_replica *r, struct sim_env *env, bool unclean)
 {
@@ -145,7 +103,7 @@ static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t part
         kafka_delete_replica(b, env, partition);
         return;
     }
-    struct kafka_slot *slot = open_slot(b, env, partition);
+    struct kafka_slot *slot = kafka_open_slot(b, env, partition);
     if (!slot) {
         return;
     }
@@ -156,18 +114,15 @@ static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t part
         kafka_sequences_release(&r->log.producers, env);
     }
     bool restart = false;
+    const bool same_leader = r->leader == info->leader && !slot->truncating;
     if (info->leader == (int32_t)b->self) {
         if (kafka_become_leader(r, env, &around, info) && info->leader_epoch > before) {
             tell_leader(r, env, info->recovering);
         }
     } else if (kafka_become_follower(r, env, info, &restart) && restart) {
-        slot->stopped = false;
-        slot->fetch_after_ns = 0;
-        if (kafka_has_bug(b->bugs, KAFKA_M01_TRUNCATE_TO_HW)) {
-            kafka_log_truncate(&r->log, env, r->log.hw);
-        }
-        if (info->leader >= 0) {
-            kafka_fetch_from(b, env, (uint32_t)info->leader);
+        kafka_follow(b, env, slot);
+        if (same_leader && kafka_has_bug(b->bugs, KAFKA_M06_SAME_LEADER_NO_TRUNCATION)) {
+            slot->truncating = false;
         }
     }
     const bool leads = r->role == KAFKA_LEADER;
@@ -199,11 +154,12 @@ void kafka_take_roles(struct kafka_broker *b, struct sim_env *env)
 static void topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number)
 {
     const struct kafka_topic *topic = &b->image.topics[number];
+    const struct kafka_around around = kafka_around(b, env);
     for (uint32_t i = 0; i < topic->partitions; i++) {
         struct kafka_slot *slot = kafka_slot(b, topic->first + i);
         if (slot) {
-            slot->replica.min_isr =
-                kafka_effective_min_isr(&b->image, &b->image.partitions[topic->first + i]);
+            slot->replica.min_isr = kafka_min_isr(&around, &b->image.partitions[topic->first + i]);
+            (void)kafka_advance_hw(&slot->replica, &around);
             kafka_touch(b, env, topic->first + i);
         }
     }

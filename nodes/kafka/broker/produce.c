@@ -1,5 +1,5 @@
 /* A leader takes records from producers. With acks=all the answer waits until every in-sync replica
- * has fetched them, but not for any disk.
+ * has fetched them, but by default not for any disk.
  *
  *     Produce          number 4 | acks 4 | timeout ms 4 | (partition 4 | batch)...
  *     ProduceResponse  number 4 | (partition 4 | error 4 | leader epoch 4 | base offset 8)...
@@ -87,13 +87,17 @@ static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_bat
     }
     if (batch->flags & KAFKA_BATCH_CONTROL) {
         part->error = check_marker(b, r, env, batch);
+    } else if (kafka_batch_size(batch) > kafka_log_config(b, env, part->partition,
+                                                          KAFKA_CONFIG_MESSAGE_BYTES,
+                                                          KAFKA_SET_MESSAGE_BYTES)) {
+        part->error = KAFKA_MESSAGE_TOO_LARGE;
     } else {
         part->base = check_sequence(b, r, env, batch, &part->error);
     }
     if (!part->error && part->base < 0) {
         batch->base = r->log.leo;
         batch->epoch = r->leader_epoch;
-        if (kafka_log_append(&r->log, env, batch) != SIM_OK) {
+        if (!kafka_store(b, env, slot, batch)) {
             part->error = KAFKA_KAFKA_STORAGE_ERROR;
             return;
         }
@@ -114,7 +118,7 @@ static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_bat
 /* True if no part of the request is waiting. */
 static bool is_settled(const struct kafka_broker *b, struct kafka_produce_wait *wait, bool late)
 {
-    bool settled = true;
+    bool settled = wait->flush <= b->storage.flushed;
     for (uint32_t i = 0; i < wait->count; i++) {
         struct kafka_produced *part = &wait->parts[i];
         enum kafka_error error = KAFKA_NONE;
@@ -156,12 +160,13 @@ void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env)
             answer(b, env, wait->node, wait->message, wait->number, wait->parts, wait->count);
             sim_release(env, wait->parts);
         } else {
-            next_ns = wait->deadline_ns < next_ns ? wait->deadline_ns : next_ns;
+            next_ns = wait->deadline_ns > now_ns && wait->deadline_ns < next_ns ? wait->deadline_ns
+                                                                                : next_ns;
             b->produce_waits[kept++] = *wait;
         }
     }
     b->produce_wait_count = kept;
-    if (kept > 0) {
+    if (next_ns != SIM_NEVER) {
         sim_timer_set(env, b->timers + KAFKA_TIMER_PRODUCE_WAITS, next_ns - now_ns);
     }
 }
@@ -182,9 +187,13 @@ static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct kafka
             break;
         }
         append(b, env, &batch, acks_all, part);
+        if (wait->message == KAFKA_PRODUCE) {
+            kafka_charge(b, env, wait->node, KAFKA_SET_PRODUCER_RATE, kafka_batch_size(&batch));
+        }
         waits = waits || part->required > 0;
     }
-    return waits;
+    wait->flush = kafka_flush_stored(b, env);
+    return waits || (wait->count > 0 && wait->flush > b->storage.flushed);
 }
 
 static bool has_failed(const struct kafka_produce_wait *wait)

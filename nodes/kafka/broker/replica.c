@@ -1,5 +1,10 @@
 #include "nodes/kafka/broker/replica.h"
 
+static bool has_rule(const struct kafka_around *around, enum kafka_rule rule)
+{
+    return kafka_has_rule(~around->missing_rules, rule);
+}
+
 void kafka_replica_init(struct kafka_replica *r, uint32_t partition)
 {
     *r = (struct kafka_replica){
@@ -71,7 +76,9 @@ static void begin_epoch(struct kafka_replica *r, struct sim_env *env,
         r->followers = sim_alloc(env, KAFKA_REPLICAS_MAX * sizeof *r->followers);
     }
     r->epoch_start = r->log.leo;
-    kafka_log_begin_epoch(&r->log, env, info->leader_epoch);
+    if (has_rule(around, KAFKA_RULE_EPOCH_AT_ELECTION)) {
+        kafka_log_begin_epoch(&r->log, env, info->leader_epoch);
+    }
     for (uint32_t i = 0; r->followers && i < info->replica_count; i++) {
         reset_follower(&r->followers[i], was_leader, info->isr & kafka_bit(info->replicas[i]),
                        r->epoch_start, around->now_ns);
@@ -80,10 +87,14 @@ static void begin_epoch(struct kafka_replica *r, struct sim_env *env,
 
 static void adopt(struct kafka_replica *r, const struct kafka_partition_info *info)
 {
+    /* An answer may have brought this state first, and the next proposal may be in flight. */
+    if (info->partition_epoch != r->partition_epoch || info->leader_epoch != r->leader_epoch) {
+        r->pending = KAFKA_ISR_COMMITTED;
+        r->superseded = false;
+    }
     r->leader = info->leader;
     r->leader_epoch = info->leader_epoch;
     r->partition_epoch = info->partition_epoch;
-    r->pending = KAFKA_ISR_COMMITTED;
 }
 
 bool kafka_become_leader(struct kafka_replica *r, struct sim_env *env,
@@ -93,7 +104,7 @@ bool kafka_become_leader(struct kafka_replica *r, struct sim_env *env,
         return false;
     }
     take_replicas(r, info);
-    r->min_isr = kafka_effective_min_isr(around->image, info);
+    r->min_isr = kafka_min_isr(around, info);
     if (info->leader_epoch > r->leader_epoch) {
         begin_epoch(r, env, around, info);
     }
@@ -122,6 +133,13 @@ bool kafka_become_follower(struct kafka_replica *r, struct sim_env *env,
 
 /* ---- In-sync replicas ---------------------------------------------------------------------- */
 
+uint32_t kafka_min_isr(const struct kafka_around *around, const struct kafka_partition_info *info)
+{
+    return has_rule(around, KAFKA_RULE_STRICT_MIN_ISR)
+               ? kafka_effective_min_isr(around->image, info)
+               : around->image->topics[info->topic].min_isr;
+}
+
 kafka_set kafka_maximal_isr(const struct kafka_replica *r)
 {
     return r->pending == KAFKA_ISR_EXPANDS ? r->isr | r->pending_isr : r->isr;
@@ -148,15 +166,15 @@ static kafka_set counted(const struct kafka_replica *r, uint64_t bugs)
     if (kafka_has_bug(bugs, KAFKA_M19_OPTIMISTIC_SHRINK) && r->pending == KAFKA_ISR_SHRINKS) {
         return r->pending_isr;
     }
-    return kafka_maximal_isr(r);
+    return kafka_has_bug(bugs, KAFKA_M18_HW_BY_COMMITTED_ISR) ? r->isr : kafka_maximal_isr(r);
 }
 
 bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around)
 {
     const kafka_set maximal = counted(r, around->bugs);
     int64_t hw = r->log.leo;
-    if (r->role != KAFKA_LEADER || (kafka_set_size(r->isr) < r->min_isr &&
-                                    !kafka_has_bug(around->bugs, KAFKA_M16_HW_BELOW_MIN_ISR))) {
+    if (r->role != KAFKA_LEADER ||
+        (kafka_set_size(r->isr) < r->min_isr && has_rule(around, KAFKA_RULE_STRICT_MIN_ISR))) {
         return false;
     }
     for (uint32_t i = 0; i < r->replica_count; i++) {
@@ -167,7 +185,7 @@ bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around
         }
         /* Wait for a follower that is about to join; otherwise it might never catch up. */
         if ((maximal & kafka_bit(broker)) ||
-            (is_caught_up(r, around, f) && is_eligible(around, f, broker))) {
+            (f->caught_up_ns > 0 && is_caught_up(r, around, f) && is_eligible(around, f, broker))) {
             hw = f->leo;
         }
     }
@@ -234,10 +252,12 @@ bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around
     /* A new leader's high watermark may be too low, so the follower must also reach the start of
      * the leader's epoch (KAFKA-7128). */
     if (!f || r->pending || (r->isr & kafka_bit(follower)) || f->leo < r->log.hw ||
-        f->leo < r->epoch_start || !is_eligible(around, f, follower)) {
+        (f->leo < r->epoch_start && has_rule(around, KAFKA_RULE_JOIN_AT_EPOCH_START)) ||
+        !is_eligible(around, f, follower)) {
         return false;
     }
     r->pending = KAFKA_ISR_EXPANDS;
+    r->joining_epoch = f->broker_epoch;
     r->pending_isr = r->isr | kafka_bit(follower);
     return true;
 }
@@ -272,13 +292,14 @@ enum kafka_refused kafka_isr_refused(struct kafka_replica *r, int error)
 
 /* ---- Fetches ------------------------------------------------------------------------------- */
 
-static int check_epoch(const struct kafka_replica *r, const struct kafka_fetch *fetch)
+int kafka_check_epoch(const struct kafka_replica *r, const struct kafka_fetch *fetch)
 {
     if (fetch->leader_epoch >= 0 && fetch->leader_epoch != r->leader_epoch) {
         return fetch->leader_epoch < r->leader_epoch ? KAFKA_FENCED_LEADER_EPOCH
                                                      : KAFKA_UNKNOWN_LEADER_EPOCH;
     }
-    if (r->role != KAFKA_LEADER) {
+    if (r->role != KAFKA_LEADER &&
+        !(r->role == KAFKA_FOLLOWER && fetch->any_replica && fetch->replica < 0)) {
         return KAFKA_NOT_LEADER_OR_FOLLOWER;
     }
     if (fetch->replica >= 0 && !follower_of(r, fetch->replica)) {
@@ -310,7 +331,7 @@ static void record_fetch(struct kafka_replica *r, const struct kafka_around *aro
 struct kafka_fetched kafka_fetch_check(struct kafka_replica *r, const struct kafka_around *around,
                                        const struct kafka_fetch *fetch)
 {
-    struct kafka_fetched result = {.error = check_epoch(r, fetch), .diverging = {-1, -1}};
+    struct kafka_fetched result = {.error = kafka_check_epoch(r, fetch), .diverging = {-1, -1}};
     if (result.error) {
         return result;
     }
@@ -321,9 +342,7 @@ struct kafka_fetched kafka_fetch_check(struct kafka_replica *r, const struct kaf
             result.error = KAFKA_OFFSET_OUT_OF_RANGE;
             return result;
         }
-        const bool other =
-            end.epoch < fetch->last_epoch && !kafka_has_bug(around->bugs, KAFKA_M02_NO_FLOOR_EPOCH);
-        if (other || end.end < fetch->offset) {
+        if (end.epoch < fetch->last_epoch || end.end < fetch->offset) {
             result.diverging = end;
             if (kafka_has_bug(around->bugs, KAFKA_M08_STATE_OF_DIVERGING) && fetch->replica >= 0) {
                 record_fetch(r, around, fetch);
@@ -344,6 +363,28 @@ struct kafka_fetched kafka_fetch_check(struct kafka_replica *r, const struct kaf
     return result;
 }
 
+int32_t kafka_read_replica(const struct kafka_replica *r, const struct kafka_around *around,
+                           uint32_t rack, int64_t offset)
+{
+    const struct kafka_broker_info *brokers = around->image->brokers;
+    const kafka_set allowed = has_rule(around, KAFKA_RULE_READ_REPLICA_IN_ISR)
+                                  ? r->isr
+                                  : kafka_active_brokers(around->image);
+    int32_t best = -1;
+    if (r->role != KAFKA_LEADER || brokers[around->self].rack == rack) {
+        return -1;
+    }
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        const int32_t broker = r->replicas[i];
+        if (brokers[broker].rack == rack && (allowed & kafka_bit(broker)) &&
+            r->followers[i].leo >= offset) {
+            best = broker;
+            offset = r->followers[i].leo + 1; /* Another one must be further ahead. */
+        }
+    }
+    return best;
+}
+
 /* ---- Followers ----------------------------------------------------------------------------- */
 
 static int64_t least(int64_t a, int64_t b)
@@ -351,8 +392,7 @@ static int64_t least(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-void kafka_truncate_to_leader(struct kafka_log *log, struct sim_env *env,
-                              struct kafka_epoch_end diverging)
+int64_t kafka_truncation_offset(const struct kafka_log *log, struct kafka_epoch_end diverging)
 {
     const struct kafka_epoch_end own = kafka_epochs_end_of(&log->epochs, diverging.epoch, log->leo);
     int64_t offset = least(own.end, log->leo);
@@ -361,5 +401,5 @@ void kafka_truncate_to_leader(struct kafka_log *log, struct sim_env *env,
     } else if (own.epoch == diverging.epoch) {
         offset = least(offset, diverging.end);
     } /* Else the leader finds the next difference in the next fetch. */
-    kafka_log_truncate(log, env, offset);
+    return offset;
 }

@@ -38,6 +38,8 @@ struct kafka_replica {
     kafka_set isr;
     uint32_t pending;      /* enum kafka_isr_state */
     kafka_set pending_isr; /* The proposed one. */
+    int64_t joining_epoch; /* The new member's broker epoch when it qualified (KAFKA-15221). */
+    bool superseded;       /* The controller has a newer state, so the proposal is not repeated. */
     uint32_t min_isr;      /* Effective. */
     uint32_t replica_count;
     int8_t replicas[KAFKA_REPLICAS_MAX];
@@ -50,7 +52,8 @@ struct kafka_around {
     uint64_t now_ns;
     uint64_t lag_ns; /* replica.lag.time.max.ms */
     const struct kafka_image *image;
-    uint64_t bugs; /* enum kafka_broker_bug */
+    uint64_t missing_rules; /* enum kafka_rule: those that an older version lacks. */
+    uint64_t bugs;          /* enum kafka_broker_bug */
 };
 
 void kafka_replica_init(struct kafka_replica *r, uint32_t partition);
@@ -68,6 +71,8 @@ bool kafka_become_follower(struct kafka_replica *r, struct sim_env *env,
 
 /* ---- Of a leader --------------------------------------------------------------------------- */
 
+/* The min.insync.replicas that a leader applies. */
+uint32_t kafka_min_isr(const struct kafka_around *around, const struct kafka_partition_info *info);
 kafka_set kafka_maximal_isr(const struct kafka_replica *r);
 /* Raise the high watermark as far as the followers allow; true if it rose. */
 bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around);
@@ -106,20 +111,26 @@ struct kafka_fetch { /* Of one partition. */
     int32_t leader_epoch; /* As known to the reader; -1: not given. */
     int32_t last_epoch;   /* Of its last record; -1: none, or not given. */
     int64_t broker_epoch; /* Of the follower; -1: not given. */
+    bool any_replica;     /* A follower may answer it, too (KIP-392). */
     bool waited;          /* Already recorded on arrival: do not record it again. */
 };
 struct kafka_fetched {
     int error;
     struct kafka_epoch_end diverging; /* epoch -1: it does not diverge. */
 };
+/* Has the reader asked the right replica, in the right leader epoch? Returns an enum kafka_error.
+ */
+int kafka_check_epoch(const struct kafka_replica *r, const struct kafka_fetch *fetch);
+/* The follower in `rack` that a leader sends a consumer to; -1: the replica serves it itself. */
+int32_t kafka_read_replica(const struct kafka_replica *r, const struct kafka_around *around,
+                           uint32_t rack, int64_t offset);
 /* May the reader read from this offset? Also records the follower's progress. */
 struct kafka_fetched kafka_fetch_check(struct kafka_replica *r, const struct kafka_around *around,
                                        const struct kafka_fetch *fetch);
 
 /* ---- Of a follower ------------------------------------------------------------------------- */
 
-/* The leader reports that the logs diverge at `diverging`: truncate the follower's log. */
-void kafka_truncate_to_leader(struct kafka_log *log, struct sim_env *env,
-                              struct kafka_epoch_end diverging);
+/* The leader reports that the logs diverge at `diverging`: where the follower truncates. */
+int64_t kafka_truncation_offset(const struct kafka_log *log, struct kafka_epoch_end diverging);
 
 #endif

@@ -1,176 +1,193 @@
-/* A leader serves its followers up to the end of the log, and consumers up to the high watermark. A
- * fetch that finds nothing waits for new records, at most for its max wait.
- *
- *     Fetch          number 4 | replica 4 | broker epoch 8 | max wait ms 4 | read committed 4 |
- *                    (partition 4 | offset 8 | leader epoch 4 | last epoch 4 | high watermark 8)...
- *     FetchResponse  number 4 | (partition 4 | error 4 | offset asked 8 | epoch asked 4 |
- *                    high watermark 8 | log start 8 | diverging epoch 4, end 8 |
- *                    bytes 4 | batches)...
- *
- * As in Kafka's fetch sessions, the answer omits unchanged partitions. */
+/* A broker serves followers up to the end of the log, and consumers up to the high watermark. A
+ * fetch that finds nothing waits for new records, at most for its max wait. */
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/fetch.h"
 
-#define ANSWER_BYTES 65536
-#define PART_BYTES 52
-#define PARTITION_BYTES 1048576 /* max.partition.fetch.bytes, replica.fetch.max.bytes */
+#define CONSUMER_PARTITION_BYTES 1048576 /* The defaults of max.partition.fetch.bytes */
+#define CONSUMER_ANSWER_BYTES 52428800   /* and of fetch.max.bytes. */
 
-struct reader {
-    uint32_t node;
-    int32_t number;
-    int32_t replica;
-    int64_t broker_epoch;
-    uint32_t wait_ms;
+struct reader { /* One attempt to answer a request. */
+    struct kafka_fetch_header header;
     bool waited;
-    bool committed; /* isolation.level=read_committed */
+    struct kafka_around around;
+    struct kafka_out out;
 };
 
-struct part {
-    uint32_t partition;
-    struct kafka_fetch fetch;
-    int64_t hw; /* As known to the reader. */
-};
-
-static struct reader take_reader(struct kafka_in *in, uint32_t node)
+static uint64_t size_of(const struct kafka_out *out)
 {
-    struct reader reader = {.node = node};
-    reader.number = kafka_take32(in);
-    reader.replica = kafka_take32(in);
-    reader.broker_epoch = kafka_take64(in);
-    reader.wait_ms = (uint32_t)kafka_take32(in);
-    reader.committed = kafka_take32(in) != 0;
-    return reader;
-}
-
-static struct part take_part(struct kafka_in *in, const struct reader *reader)
-{
-    struct part part = {.fetch = {.replica = reader->replica,
-                                  .broker_epoch = reader->broker_epoch,
-                                  .waited = reader->waited}};
-    part.partition = (uint32_t)kafka_take32(in);
-    part.fetch.offset = kafka_take64(in);
-    part.fetch.leader_epoch = kafka_take32(in);
-    part.fetch.last_epoch = kafka_take32(in);
-    part.hw = kafka_take64(in);
-    return part;
+    return (uint64_t)out->size + out->padding;
 }
 
 /* ---- Reading ------------------------------------------------------------------------------- */
 
-static void put_part(struct kafka_out *out, const struct part *part,
-                     const struct kafka_fetched *fetched, const struct kafka_replica *r)
+/* Check a fetch, and record the progress of a follower. */
+static void check_part(struct kafka_broker *b, struct sim_env *env, const struct reader *reader,
+                       const struct kafka_fetch_part *part, struct kafka_fetched_part *answer)
 {
-    kafka_put32(out, (int32_t)part->partition);
-    kafka_put32(out, fetched->error);
-    kafka_put64(out, part->fetch.offset);
-    kafka_put32(out, part->fetch.leader_epoch);
-    kafka_put64(out, r ? r->log.hw : 0);
-    kafka_put64(out, r ? r->log.start : 0);
-    kafka_put32(out, fetched->diverging.epoch);
-    /* A reader that is out of range needs the log's end. */
-    kafka_put64(out, fetched->diverging.epoch < 0 && r ? r->log.leo : fetched->diverging.end);
+    struct kafka_replica *r = &kafka_slot(b, part->partition)->replica;
+    const int64_t hw = r->log.hw;
+    const uint32_t pending = r->pending;
+    const bool by_rack = reader->header.rack && sim_setting(env, KAFKA_SET_SELECTOR);
+    const struct kafka_fetch fetch = {.replica = reader->header.replica,
+                                      .offset = part->offset,
+                                      .leader_epoch = part->leader_epoch,
+                                      .last_epoch = part->last_epoch,
+                                      .broker_epoch = reader->header.broker_epoch,
+                                      .waited = reader->waited,
+                                      .any_replica = by_rack};
+    const struct kafka_fetched fetched = kafka_fetch_check(r, &reader->around, &fetch);
+    if (r->log.hw > hw) {
+        kafka_touch(b, env, part->partition);
+    }
+    b->proposes = b->proposes || r->pending != pending;
+    answer->error = fetched.error;
+    answer->hw = r->log.hw;
+    answer->start = r->log.start;
+    answer->diverging =
+        fetched.diverging.epoch >= 0 ? fetched.diverging : (struct kafka_epoch_end){-1, r->log.leo};
+    if (by_rack && !fetched.error) {
+        answer->read_replica =
+            kafka_read_replica(r, &reader->around, reader->header.rack, part->offset);
+    }
+}
+
+/* Is the reader a new replica that leader.replication.throttled.rate applies to? */
+static bool is_moving(const struct kafka_broker *b, const struct kafka_replica *r,
+                      const struct reader *reader)
+{
+    return ~r->isr & kafka_bit(reader->header.replica) & b->image.partitions[r->partition].adding;
+}
+
+/* The offset below which the reader gets records. */
+static int64_t readable_end(const struct kafka_broker *b, const struct kafka_replica *r,
+                            const struct reader *reader)
+{
+    if (reader->header.replica >= 0) {
+        return b->requests.moves.free_ns > reader->around.now_ns && is_moving(b, r, reader)
+                   ? 0
+                   : r->log.leo;
+    }
+    return reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M42_READ_OPEN_TRANSACTIONS)
+               ? kafka_log_stable(&r->log)
+               : r->log.hw;
+}
+
+/* Append the batches of offset .. end to the last part of the answer; false if there were none. */
+static bool put_batches(struct kafka_broker *b, struct sim_env *env, struct reader *reader,
+                        const struct kafka_replica *r, int64_t offset, int64_t end)
+{
+    struct kafka_out *out = &reader->out;
+    const bool consumer = reader->header.replica < 0;
+    const struct kafka_out before = *out;
+    if (out->padding >
+        (consumer ? CONSUMER_ANSWER_BYTES : sim_setting(env, KAFKA_SET_RESPONSE_BYTES))) {
+        return false;
+    }
+    kafka_log_read(&r->log, env, offset, end,
+                   consumer ? CONSUMER_PARTITION_BYTES
+                            : (uint32_t)sim_setting(env, KAFKA_SET_FETCH_BYTES),
+                   reader->header.committed, out);
+    sim_put32(out->bytes + before.size - 4, out->size - before.size);
+    if (consumer) {
+        sim_tell(
+            env, KAFKA_TELL_SERVED,
+            (uint64_t[]){r->partition, (uint64_t)offset, (uint64_t)end, reader->header.committed},
+            4);
+    } else if (is_moving(b, r, reader)) {
+        kafka_quota_use(&b->requests.moves, env, KAFKA_SET_MOVE_RATE,
+                        size_of(out) - size_of(&before));
+    }
+    return out->size > before.size;
 }
 
 /* Add the news of a partition to the answer. True if the answer should be sent at once. */
-static bool read_part(struct kafka_broker *b, struct sim_env *env, const struct part *part,
-                      bool committed, struct kafka_out *out)
+static bool read_part(struct kafka_broker *b, struct sim_env *env, struct reader *reader,
+                      const struct kafka_fetch_part *part)
 {
-    struct kafka_slot *slot = kafka_slot(b, part->partition);
-    struct kafka_fetched fetched = {.error = KAFKA_NOT_LEADER_OR_FOLLOWER, .diverging = {-1, -1}};
+    const struct kafka_slot *slot = kafka_slot(b, part->partition);
+    struct kafka_fetched_part answer = {.partition = part->partition,
+                                        .error = KAFKA_NOT_LEADER_OR_FOLLOWER,
+                                        .offset = part->offset,
+                                        .read_replica = -1,
+                                        .diverging = {-1, -1}};
     if (slot) {
-        struct kafka_replica *r = &slot->replica;
-        const struct kafka_around around = kafka_around(b, env);
-        const int64_t hw = r->log.hw;
-        fetched = kafka_fetch_check(r, &around, &part->fetch);
-        if (r->log.hw > hw) {
-            kafka_touch(b, env, part->partition);
-        }
-        b->proposes = b->proposes || r->pending;
+        check_part(b, env, reader, part, &answer);
     }
-    const bool plain = !fetched.error && fetched.diverging.epoch < 0;
-    const int64_t end = !plain                     ? 0
-                        : part->fetch.replica >= 0 ? slot->replica.log.leo
-                        : committed && !kafka_has_bug(b->bugs, KAFKA_M42_READ_OPEN_TRANSACTIONS)
-                            ? kafka_log_stable(&slot->replica.log)
-                            : slot->replica.log.hw;
-    const bool news = !plain || part->fetch.offset < end;
-    if ((!news && part->hw >= slot->replica.log.hw) || out->capacity - out->size < PART_BYTES) {
-        return news;
+    if (reader->out.capacity - reader->out.size < KAFKA_FETCHED_PART_BYTES) {
+        return true;
     }
-    const uint32_t part_at = out->size;
-    put_part(out, part, &fetched, slot ? &slot->replica : NULL);
-    const uint32_t size_at = out->size;
-    kafka_put32(out, 0);
-    if (plain && news) {
-        kafka_log_read(&slot->replica.log, env, part->fetch.offset, end, PARTITION_BYTES, committed,
-                       out);
-        sim_put32(out->bytes + size_at, out->size - size_at - 4);
-        if (committed && out->size == size_at + 4) { /* All records were aborted. */
-            out->size = part_at;
-            return false;
-        }
+    if (answer.error || answer.diverging.epoch >= 0 || answer.read_replica >= 0) {
+        kafka_put_fetched_part(&reader->out, &answer);
+        return true;
     }
-    return news;
+    const int64_t end = readable_end(b, &slot->replica, reader);
+    if (part->offset < end || part->hw < answer.hw) {
+        kafka_put_fetched_part(&reader->out, &answer);
+    }
+    /* A new high watermark alone does not end the wait (KAFKA-9952). */
+    return part->offset < end && put_batches(b, env, reader, &slot->replica, part->offset, end);
 }
 
-/* True if it was answered. */
-static bool try_answer(struct kafka_broker *b, struct sim_env *env, struct reader reader,
-                       struct kafka_in in, bool late)
+/* Returns 0 if the request was answered; else a bit for each of its partitions, modulo 64. */
+static uint64_t try_answer(struct kafka_broker *b, struct sim_env *env, uint32_t node,
+                           struct kafka_in in, bool waited, bool late)
 {
-    uint8_t bytes[ANSWER_BYTES];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct reader reader = {
+        .header = kafka_take_fetch_header(&in), .waited = waited, .around = kafka_around(b, env)};
+    struct kafka_fetch_part part;
+    uint64_t partitions = 0;
     bool news = late;
-    kafka_put32(&out, reader.number);
-    while (kafka_left(&in) > 0 && !in.bad) {
-        const struct part part = take_part(&in, &reader);
-        news = read_part(b, env, &part, reader.committed, &out) || news;
+    /* The buffer grows with the answers, so that soon only Kafka's own limits cut them. */
+    if (!kafka_grow(env, &b->answer, &b->answer_capacity,
+                    2 * (b->answer_size + kafka_batch_bytes(KAFKA_BATCH_RECORDS)), 1)) {
+        return 0;
     }
-    if (news && !in.bad) {
-        kafka_send(env, reader.node, KAFKA_FETCH_RESPONSE, &out);
+    reader.out = (struct kafka_out){.bytes = b->answer, .capacity = b->answer_capacity};
+    kafka_put32(&reader.out, reader.header.number);
+    while (kafka_take_fetch_part(&in, &part)) {
+        news = read_part(b, env, &reader, &part) || news;
+        partitions |= UINT64_C(1) << part.partition % 64;
     }
-    return news || in.bad;
+    if (!news && partitions) {
+        return partitions;
+    }
+    b->answer_size = reader.out.size;
+    kafka_send(env, node, KAFKA_FETCH_RESPONSE, &reader.out);
+    if (reader.header.replica < 0) {
+        kafka_charge(b, env, node, KAFKA_SET_CONSUMER_RATE, size_of(&reader.out));
+    }
+    return 0;
 }
 
 /* ---- Waiting ------------------------------------------------------------------------------- */
 
-static uint64_t partitions_in(struct kafka_in in, const struct reader *reader)
+static void wake_by(struct kafka_broker *b, struct sim_env *env, uint64_t deadline_ns)
 {
-    uint64_t partitions = 0;
-    while (kafka_left(&in) > 0 && !in.bad) {
-        partitions |= UINT64_C(1) << take_part(&in, reader).partition % 64;
-    }
-    return partitions;
-}
-
-static void wait_for_news(struct kafka_broker *b, struct sim_env *env, const struct reader *reader,
-                          const struct kafka_in *parts, const struct sim_event *event)
-{
-    uint8_t *request = sim_alloc(env, event->size_bytes);
-    if (!request || !kafka_grow(env, &b->fetch_waits, &b->fetch_wait_capacity, b->fetch_wait_count,
-                                sizeof *b->fetch_waits)) {
-        return;
-    }
-    memcpy(request, event->data, event->size_bytes);
-    b->fetch_waits[b->fetch_wait_count++] =
-        (struct kafka_fetch_wait){.node = reader->node,
-                                  .replica = reader->replica,
-                                  .deadline_ns = sim_monotonic_ns(env) + reader->wait_ms * SIM_MS,
-                                  .partitions = partitions_in(*parts, reader),
-                                  .size_bytes = event->size_bytes,
-                                  .request = request};
-    if (b->fetch_wait_count == 1) {
-        sim_timer_set(env, b->timers + KAFKA_TIMER_FETCH_WAITS, reader->wait_ms * SIM_MS);
+    if (!b->fetch_deadline_ns || deadline_ns < b->fetch_deadline_ns) {
+        b->fetch_deadline_ns = deadline_ns;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_FETCH_WAITS,
+                      deadline_ns - sim_monotonic_ns(env));
     }
 }
 
 void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    struct kafka_in in = kafka_in(event->data, event->size_bytes);
-    const struct reader reader = take_reader(&in, event->from);
-    if (in.bad || reader.replica >= KAFKA_BROKERS_MAX) {
+    const struct kafka_in request = kafka_in(event->data, event->size_bytes);
+    struct kafka_in in = request;
+    const struct kafka_fetch_header header = kafka_take_fetch_header(&in);
+    if (in.bad || header.replica >= KAFKA_BROKERS_MAX) {
         return;
     }
-    if (!try_answer(b, env, reader, in, reader.wait_ms == 0)) {
-        wait_for_news(b, env, &reader, &in, event);
+    struct kafka_fetch_wait wait = {.node = event->from,
+                                    .deadline_ns = sim_monotonic_ns(env) + header.wait_ms * SIM_MS,
+                                    .size_bytes = event->size_bytes};
+    wait.partitions = try_answer(b, env, event->from, request, false, header.wait_ms == 0);
+    wait.request = wait.partitions ? sim_alloc(env, event->size_bytes) : NULL;
+    if (wait.request && kafka_grow(env, &b->fetch_waits, &b->fetch_wait_capacity,
+                                   b->fetch_wait_count, sizeof *b->fetch_waits)) {
+        memcpy(wait.request, event->data, event->size_bytes);
+        b->fetch_waits[b->fetch_wait_count++] = wait;
+        wake_by(b, env, wait.deadline_ns);
     }
 }
 
@@ -178,29 +195,19 @@ void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_e
 static void settle(struct kafka_broker *b, struct sim_env *env, uint64_t touched)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
-    uint64_t next_ns = SIM_NEVER;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->fetch_wait_count; i++) {
         const struct kafka_fetch_wait wait = b->fetch_waits[i];
         const bool late = now_ns >= wait.deadline_ns;
-        bool over = false;
-        if (late || (wait.partitions & touched)) {
-            struct kafka_in in = kafka_in(wait.request, wait.size_bytes);
-            struct reader reader = take_reader(&in, wait.node);
-            reader.waited = true;
-            over = try_answer(b, env, reader, in, late);
-        }
-        if (over) {
+        if ((late || (wait.partitions & touched)) &&
+            !try_answer(b, env, wait.node, kafka_in(wait.request, wait.size_bytes), true, late)) {
             sim_release(env, wait.request);
         } else {
-            next_ns = wait.deadline_ns < next_ns ? wait.deadline_ns : next_ns;
+            wake_by(b, env, wait.deadline_ns);
             b->fetch_waits[kept++] = wait;
         }
     }
     b->fetch_wait_count = kept;
-    if (kept > 0) {
-        sim_timer_set(env, b->timers + KAFKA_TIMER_FETCH_WAITS, next_ns - now_ns);
-    }
 }
 
 void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env)
@@ -214,5 +221,6 @@ void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env)
 
 void kafka_expire_fetches(struct kafka_broker *b, struct sim_env *env)
 {
+    b->fetch_deadline_ns = 0;
     settle(b, env, 0);
 }

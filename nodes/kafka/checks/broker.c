@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "nodes/kafka/checks/replication.h"
 #include "nodes/kafka/controller/controller.h"
 
 struct committed { /* By partition. */
@@ -45,7 +46,9 @@ static void judge_leader(struct committed_kept *kept, struct sim_checker *checke
         return;
     }
     const struct kafka_line *line = &kept->lines.list[partition];
-    const bool has = end >= c->end && kafka_line_at(line, c->end - 1) == c->epoch;
+    const struct kafka_slot *slot = kafka_slot(sim_checker_state(checker, told->node), partition);
+    const bool has = c->end <= slot->replica.log.start ||
+                     (end >= c->end && kafka_line_at(line, c->end - 1) == c->epoch);
     if (!told->words[3]) {
         sim_checker_exercise(checker);
         if (!has) {
@@ -92,11 +95,18 @@ static void leaders_told(void *state, struct sim_checker *checker, const struct 
 
 /* ---- Writes at the end --------------------------------------------------------------------- */
 
-enum { OFFLINE, REFUSING };
+enum { OFFLINE, REFUSING, UNDER_REPLICATED, REASSIGNING, UNREADABLE, HALTED };
 static const struct sim_figure writable_figures[] = {
     [OFFLINE] = {"offline_partitions", "partitions without a leader at the end", false},
     [REFUSING] = {"refusing_partitions",
-                  "partitions that refuse acks=all at the end: NOT_ENOUGH_REPLICAS", false}};
+                  "partitions that refuse acks=all at the end: NOT_ENOUGH_REPLICAS", false},
+    [UNDER_REPLICATED] = {"under_replicated_partitions",
+                          "partitions with a replica outside the ISR at the end", false},
+    [REASSIGNING] = {"reassigning_partitions", "partitions whose reassignment has not ended",
+                     false},
+    [UNREADABLE] = {"unreadable_records", "records above their leader's high watermark at the end",
+                    false},
+    [HALTED] = {"brokers_halted", "times that a full or failing disk has stopped a broker", false}};
 
 /* The metadata of the most up-to-date controller. */
 static const struct kafka_image *metadata(const struct sim_checker *checker)
@@ -111,35 +121,62 @@ static const struct kafka_image *metadata(const struct sim_checker *checker)
     return best ? &best->image : NULL;
 }
 
-/* Is the designated leader up, and does it lead? */
-static bool is_led(const struct sim_checker *checker, uint32_t partition, int32_t leader)
+/* The replica of the designated leader; NULL unless that broker is up and leads. */
+static const struct kafka_replica *leader_of(const struct sim_checker *checker, uint32_t partition,
+                                             int32_t leader)
 {
     const struct kafka_broker *b =
         leader >= 0 ? sim_checker_state(checker, sim_checker_node(checker, (uint32_t)leader))
                     : NULL;
     const struct kafka_slot *slot = b ? kafka_slot(b, partition) : NULL;
-    return slot && slot->replica.role == KAFKA_LEADER;
+    return slot && slot->replica.role == KAFKA_LEADER ? &slot->replica : NULL;
+}
+
+static void writable_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_HALTED) {
+        sim_checker_figure(checker, HALTED, ++*(uint64_t *)state);
+    }
 }
 
 static void writable_finish(void *state, struct sim_checker *checker)
 {
     const struct kafka_image *image = metadata(checker);
-    uint64_t offline = 0;
-    uint64_t refusing = 0;
+    uint64_t counts[HALTED] = {0};
     for (uint32_t i = 0; image && i < image->partition_count; i++) {
         const struct kafka_partition_info *p = &image->partitions[i];
-        const bool led = is_led(checker, i, p->leader);
-        offline += !led;
-        refusing += led && kafka_set_size(p->isr) < kafka_effective_min_isr(image, p);
+        const struct kafka_replica *leader = leader_of(checker, i, p->leader);
+        counts[OFFLINE] += !leader;
+        counts[REFUSING] += leader && kafka_set_size(p->isr) < leader->min_isr;
+        counts[UNDER_REPLICATED] += kafka_set_size(p->isr) < p->replica_count;
+        counts[REASSIGNING] += p->adding || p->removing;
+        counts[UNREADABLE] += leader ? (uint64_t)(leader->log.leo - leader->log.hw) : 0;
         sim_checker_exercise(checker);
     }
-    sim_checker_figure(checker, OFFLINE, offline);
-    sim_checker_figure(checker, REFUSING, refusing);
-    if (offline + refusing > 0) {
+    for (uint32_t i = 0; i < HALTED; i++) {
+        sim_checker_figure(checker, i, counts[i]);
+    }
+    if (counts[OFFLINE] + counts[REFUSING] > 0) {
         sim_checker_violate(checker, SIM_NOBODY,
                             "%" PRIu64 " partitions have no leader, and %" PRIu64
                             " refuse writes with acks=all",
-                            offline, refusing);
+                            counts[OFFLINE], counts[REFUSING]);
+    }
+}
+
+static void reassignments_finish(void *state, struct sim_checker *checker)
+{
+    const struct kafka_image *image = metadata(checker);
+    for (uint32_t i = 0; image && i < image->partition_count; i++) {
+        const struct kafka_partition_info *p = &image->partitions[i];
+        sim_checker_exercise(checker);
+        if (p->adding && !(p->adding & ~p->isr) &&
+            kafka_set_size(p->adding) >= kafka_set_size(p->removing)) {
+            sim_checker_violate(checker, SIM_NOBODY,
+                                "the reassignment of partition %" PRIu32
+                                " does not end, although its new replicas are in sync",
+                                i);
+        }
     }
 }
 
@@ -149,12 +186,32 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
                 "unless its election was unclean.",
      .state_bytes = sizeof(struct committed_kept),
      .told = committed_told},
+    {.name = "logs_match",
+     .summary = "The log of a follower that fetches is a prefix of its leader's log.",
+     .told = kafka_match_told,
+     .finish = kafka_match_finish},
+    {.name = "high_watermark_safe",
+     .summary = "A high watermark lies within its log, covers only records that all of the ISR and "
+                "ELR have, and never falls on a leader. No replica truncates below it, unless an "
+                "election was unclean.",
+     .told = kafka_watermark_told},
+    {.name = "reads_stable",
+     .summary = "Brokers serve consumers only committed records, and with read_committed only "
+                "those below the last stable offset.",
+     .state_bytes = sizeof(uint64_t),
+     .told = kafka_served_told},
+    {.name = "reassignments_end",
+     .summary = "At the end no reassignment is pending that replaces replicas by ones that are all "
+                "in sync.",
+     .finish = reassignments_finish},
     {.name = "one_leader_an_epoch",
      .summary = "No two brokers lead a partition in the same leader epoch.",
      .told = leaders_told},
     {.name = "writable",
      .summary = "At the end every partition has a leader that takes writes with acks=all.",
+     .state_bytes = sizeof(uint64_t),
+     .told = writable_told,
      .finish = writable_finish,
      .figures = writable_figures,
-     .figure_count = 2},
+     .figure_count = sizeof writable_figures / sizeof *writable_figures},
 };

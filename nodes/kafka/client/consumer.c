@@ -81,7 +81,7 @@ static void put_partition(struct kafka_consumer *c, struct sim_env *env, uint32_
 
 static void fetch_from(struct kafka_consumer *c, struct sim_env *env, uint32_t broker)
 {
-    struct kafka_out out = {.capacity = 24 + REQUEST_BYTES * c->routes.count};
+    struct kafka_out out = {.capacity = 28 + REQUEST_BYTES * c->routes.count};
     uint64_t next_ns = SIM_NEVER;
     if (c->sources[broker].request || c->sources[broker].answer) {
         return;
@@ -95,6 +95,7 @@ static void fetch_from(struct kafka_consumer *c, struct sim_env *env, uint32_t b
     kafka_put64(&out, -1);
     kafka_put32(&out, (int32_t)sim_setting(env, c->settings + KAFKA_CONSUMER_FETCH_WAIT));
     kafka_put32(&out, (int32_t)sim_setting(env, c->settings + KAFKA_CONSUMER_ISOLATION));
+    kafka_put32(&out, 0);
     const uint32_t header = out.size;
     for (uint32_t i = 0; i < c->routes.count; i++) {
         if (is_own(c, i) && c->routes.list[i].leader == (int32_t)broker) {

@@ -1,5 +1,29 @@
 #include "nodes/kafka/common/bugs.h"
 
+#include "nodes/kafka/common/version.h"
+
+#define RULE(name) (UINT64_C(1) << KAFKA_RULE_##name)
+
+uint64_t kafka_rules_undone(uint64_t bugs)
+{
+    /* The check for divergence in every fetch came later, and would hide the early bugs. */
+    static const uint64_t undone[KAFKA_BROKER_BUGS] = {
+        [KAFKA_M01_TRUNCATE_TO_HW] = RULE(DIVERGING_EPOCH) | RULE(LEADER_EPOCHS),
+        [KAFKA_M02_NO_FLOOR_EPOCH] = RULE(DIVERGING_EPOCH) | RULE(FLOOR_EPOCH),
+        [KAFKA_M03_NO_EPOCH_IN_FETCH] = RULE(DIVERGING_EPOCH) | RULE(FENCED_FETCH),
+        [KAFKA_M04_NO_EPOCH_AT_ELECTION] = RULE(DIVERGING_EPOCH) | RULE(EPOCH_AT_ELECTION),
+        [KAFKA_M05_JOIN_BELOW_EPOCH_START] = RULE(JOIN_AT_EPOCH_START),
+        [KAFKA_M06_SAME_LEADER_NO_TRUNCATION] = RULE(DIVERGING_EPOCH),
+        [KAFKA_M13_STALE_ISR_AFTER_REBOOT] = RULE(REPLICA_EPOCH),
+        [KAFKA_M16_HW_BELOW_MIN_ISR] = RULE(STRICT_MIN_ISR),
+    };
+    uint64_t rules = 0;
+    for (uint32_t i = 0; i < KAFKA_BROKER_BUGS; i++) {
+        rules |= kafka_has_bug(bugs, i) ? undone[i] : 0;
+    }
+    return rules;
+}
+
 const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
     [KAFKA_M01_TRUNCATE_TO_HW] = {"M01_truncate_to_hw",
                                   "A follower cuts its log to its own high watermark, which lags, "
@@ -8,11 +32,25 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
     [KAFKA_M02_NO_FLOOR_EPOCH] = {"M02_no_floor_epoch",
                                   "A leader without a follower's last epoch says where the next "
                                   "one begins, not which one it has before.",
-                                  "KAFKA-6361, KIP-279", "committed_kept"},
+                                  "KAFKA-6361, KIP-279", "logs_match"},
     [KAFKA_M03_NO_EPOCH_IN_FETCH] = {"M03_no_epoch_in_fetch",
                                      "Fetches carry no epochs, so that a leader counts a follower "
                                      "whose log is another one.",
-                                     "KAFKA-7395, KIP-320", "committed_kept"},
+                                     "KAFKA-7395, KIP-320", "logs_match"},
+    [KAFKA_M04_NO_EPOCH_AT_ELECTION] =
+        {"M04_no_epoch_on_become_leader",
+         "A leader notes its epoch only at its first append. Until then it cannot answer a "
+         "follower with a later epoch, which truncates to its high watermark.",
+         "KAFKA-7415", "committed_kept"},
+    [KAFKA_M05_JOIN_BELOW_EPOCH_START] =
+        {"M05_isr_join_below_leso",
+         "A follower joins the ISR at a new leader's high watermark, which lags.", "KAFKA-7128",
+         "committed_kept"},
+    [KAFKA_M06_SAME_LEADER_NO_TRUNCATION] =
+        {"M06_skip_trunc_same_leader",
+         "A follower does not truncate in a new epoch of the same leader, although it has missed "
+         "an epoch in between.",
+         "KAFKA-7164", "logs_match"},
     [KAFKA_M07_EPOCH_TAIL_KEPT] = {"M07_epoch_cache_tail_kept",
                                    "A follower that has no record to cut off keeps an epoch that "
                                    "its leader never had, and diverges for ever.",
@@ -20,14 +58,42 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
     [KAFKA_M08_STATE_OF_DIVERGING] = {"M08_state_of_diverging",
                                       "A leader counts what a follower has that diverges from it.",
                                       "KAFKA-13141", "committed_kept"},
+    [KAFKA_M09_LATE_TRUNCATION] =
+        {"M09_trunc_after_fetcher_removed",
+         "A replica truncates on a late answer to its fetch, even if it leads by now.",
+         "KAFKA-13207", "high_watermark_safe"},
+    [KAFKA_M11_HW_BEFORE_TRUNCATION] =
+        {"M11_hw_before_truncate",
+         "A follower takes its leader's high watermark before it truncates its diverging records.",
+         "KAFKA-14704", "high_watermark_safe"},
+    [KAFKA_M12_HW_NOT_RESET] =
+        {"M12_trunc_hw_not_reset",
+         "A follower that retention has passed starts a new log, but keeps its old high watermark.",
+         "KAFKA-9491", "high_watermark_safe"},
+    [KAFKA_M13_STALE_ISR_AFTER_REBOOT] = {"M13_stale_isr_reboot",
+                                          "AlterPartition has no broker epochs, so a late one adds "
+                                          "a follower that has restarted and lost records since.",
+                                          "KAFKA-14139, KIP-903", "committed_kept"},
     [KAFKA_M16_HW_BELOW_MIN_ISR] = {"M16_hw_below_min_isr",
                                     "The high watermark rises with fewer in-sync replicas than "
                                     "min.insync.replicas.",
                                     "KAFKA-15583", "committed_kept"},
+    [KAFKA_M18_HW_BY_COMMITTED_ISR] =
+        {"M18_hw_committed_isr",
+         "A leader commits without a follower that it has asked the controller to add to the ISR.",
+         "KAFKA-8836, KIP-497", "high_watermark_safe"},
     [KAFKA_M19_OPTIMISTIC_SHRINK] = {"M19_optimistic_shrink",
                                      "A leader goes by a smaller ISR before the controller has "
                                      "agreed to it.",
                                      "KIP-497", "committed_kept"},
+    [KAFKA_M40_CLEAN_MARKER_LIE] =
+        {"M40_clean_marker_lie",
+         "A broker writes the clean-shutdown marker although its logs are not flushed.",
+         "KAFKA-13773, KAFKA-15375", "committed_kept"},
+    [KAFKA_M42_APPEND_AFTER_IO_ERROR] =
+        {"M42_append_after_io_error",
+         "A broker continues after a failed append, as if the batch were in its log.",
+         "KAFKA-10778", "logs_match"},
     [KAFKA_M42_READ_OPEN_TRANSACTIONS] =
         {"M42e_dirty_lso_read",
          "Consumers with read_committed get what is beyond the last stable offset.",
@@ -47,10 +113,18 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
                                  "KAFKA-5494", "no_duplicates"},
     [KAFKA_M62_STALE_ANSWER] = {"M62_stale_answer_new_epoch",
                                 "A follower takes an answer to a fetch of an earlier leader epoch.",
-                                "KAFKA-18991", "acked_kept"},
+                                "KAFKA-18991", "high_watermark_safe"},
 };
 
 const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
+    [KAFKA_M15_LAST_REPLICA_STANDING] =
+        {"M15_last_replica_standing",
+         "The last member of the ISR leads again after a power cut has shortened its log.",
+         "KIP-966", "committed_kept"},
+    [KAFKA_M17_ELR_KEEPS_UNCLEAN] =
+        {"M17_elr_keep_unclean",
+         "A broker stays an eligible leader replica after an unclean restart.", "KIP-966",
+         "committed_kept"},
     [KAFKA_M32_NO_FSYNC] =
         {"M32_raft_no_fsync",
          "Controllers count records of the metadata log that are on no disk yet.", "KAFKA-10533",
@@ -75,10 +149,18 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
         {"M39_raft_end_offset_check",
          "The leader of the quorum fails when a voter has lost its disk.", "KAFKA-12181",
          "crash_free"},
+    [KAFKA_M42_OVERRIDES_DROPPED] = {"M42d_overrides_dropped",
+                                     "A change of the configuration drops the configs that a topic "
+                                     "had before, such as its min.insync.replicas.",
+                                     "KAFKA-9254", "acked_kept"},
     [KAFKA_M64_ELR_SURVIVES_MIN_ISR] =
         {"M64_elr_survives_min_isr",
          "Eligible leader replicas are kept when min.insync.replicas changes.", "KAFKA-16540",
          "acked_kept"},
+    [KAFKA_M69_REASSIGN_WAITS] =
+        {"M69_reassign_waits_for_sick",
+         "A reassignment waits for an old replica that was out of sync before it began.",
+         "KAFKA-19975", "reassignments_end"},
     [KAFKA_M65_DEAD_BROKER_FORGOTTEN] =
         {"M65_dead_broker_forgotten",
          "A new active controller never fences a broker that it has "

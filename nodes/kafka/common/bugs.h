@@ -9,10 +9,20 @@ enum kafka_broker_bug {
     KAFKA_M01_TRUNCATE_TO_HW,
     KAFKA_M02_NO_FLOOR_EPOCH,
     KAFKA_M03_NO_EPOCH_IN_FETCH,
+    KAFKA_M04_NO_EPOCH_AT_ELECTION,
+    KAFKA_M05_JOIN_BELOW_EPOCH_START,
+    KAFKA_M06_SAME_LEADER_NO_TRUNCATION,
     KAFKA_M07_EPOCH_TAIL_KEPT,
     KAFKA_M08_STATE_OF_DIVERGING,
+    KAFKA_M09_LATE_TRUNCATION,
+    KAFKA_M11_HW_BEFORE_TRUNCATION,
+    KAFKA_M12_HW_NOT_RESET,
+    KAFKA_M13_STALE_ISR_AFTER_REBOOT,
     KAFKA_M16_HW_BELOW_MIN_ISR,
+    KAFKA_M18_HW_BY_COMMITTED_ISR,
     KAFKA_M19_OPTIMISTIC_SHRINK,
+    KAFKA_M40_CLEAN_MARKER_LIE,
+    KAFKA_M42_APPEND_AFTER_IO_ERROR,
     KAFKA_M42_READ_OPEN_TRANSACTIONS,
     KAFKA_M44_ABORT_WITHOUT_BUMP,
     KAFKA_M48_NO_SEQUENCES_AFTER_FAILOVER,
@@ -22,13 +32,17 @@ enum kafka_broker_bug {
 };
 
 enum kafka_controller_bug {
+    KAFKA_M15_LAST_REPLICA_STANDING,
+    KAFKA_M17_ELR_KEEPS_UNCLEAN,
     KAFKA_M32_NO_FSYNC,
     KAFKA_M33_LEADS_SAME_EPOCH,
     KAFKA_M34_HW_OFF_BY_ONE,
     KAFKA_M35_NO_CHECK_QUORUM,
     KAFKA_M36_NO_PRE_VOTE,
     KAFKA_M39_END_OFFSET_CHECK,
+    KAFKA_M42_OVERRIDES_DROPPED,
     KAFKA_M64_ELR_SURVIVES_MIN_ISR,
+    KAFKA_M69_REASSIGN_WAITS,
     KAFKA_M65_DEAD_BROKER_FORGOTTEN,
     KAFKA_M68_BACKOFF_IN_STEP,
     KAFKA_CONTROLLER_BUGS
@@ -36,6 +50,10 @@ enum kafka_controller_bug {
 
 extern const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS];
 extern const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS];
+
+/* Some bugs of brokers are the behaviour of an older release: the rules (version.h) that a set of
+ * bugs switches off. */
+uint64_t kafka_rules_undone(uint64_t bugs);
 
 /* Is the bug in a set, which has a bit for each? */
 static inline bool kafka_has_bug(uint64_t bugs, uint32_t bug)

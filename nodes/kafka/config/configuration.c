@@ -33,11 +33,28 @@ static const char *against_idempotence(const struct sim_plan_node *node)
                                                 : NULL;
 }
 
+/* Settings whose default is another one in a coarser unit. */
+static const struct {
+    const char *setting;
+    const char *coarser;
+    int64_t factor;
+} units[] = {
+    {"log.retention.minutes", "log.retention.hours", 60},
+    {"log.retention.ms", "log.retention.minutes", 60000},
+    {"log.roll.ms", "log.roll.hours", 3600000},
+};
+
 static struct sim_value standard(const struct sim_plan_node *node, uint32_t index)
 {
     const struct sim_setting *setting = &node->kind->settings[index];
     const char *name = setting->name;
     int64_t value = kafka_default(version_of(node), setting);
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        if (strcmp(name, units[i].setting) == 0) {
+            value = kafka_value(node, units[i].coarser) * units[i].factor;
+            value = value < 0 ? -1 : value < KAFKA_UNLIMITED ? value : KAFKA_UNLIMITED;
+        }
+    }
     if (strcmp(name, "kafka.version") == 0 && kafka_value(node, "zookeeper.connect") >= 0) {
         value = KAFKA_ZK_3_9;
     } else if (strcmp(name, "enable.idempotence") == 0) {
@@ -70,9 +87,13 @@ static const struct {
     int64_t from; /* This value or a greater one; of a choice its index. */
     uint32_t release;
 } features[] = {
-    {"enable.idempotence", 1, 11}, {"isolation.level", 1, 11},
-    {"group.instance.id", 0, 203}, {"eligible.leader.replicas.version", 1, 400},
-    {"kraft.version", 1, 309},     {"transaction.version", 2, 400},
+    {"enable.idempotence", 1, 11},                /* KIP-98 */
+    {"isolation.level", 1, 11},                   /* KIP-98 */
+    {"group.instance.id", 0, 203},                /* KIP-345 */
+    {"replica.selector.class", 1, 204},           /* KIP-392 */
+    {"kraft.version", 1, 309},                    /* KIP-853 */
+    {"eligible.leader.replicas.version", 1, 400}, /* KIP-966 */
+    {"transaction.version", 2, 400},              /* KIP-890 */
     {"group.protocol", 1, 400},
 };
 

@@ -109,10 +109,10 @@ static void take_office(struct kafka_controller *c, struct sim_env *env)
     kafka_sessions_begin(c, env);
     kafka_configure_topics(c, env);
     sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS,
-                  kafka_ms(env, KAFKA_CONTROLLER_SESSION) / 8);
+                  kafka_phase(env, kafka_ms(env, KAFKA_CONTROLLER_SESSION) / 8));
     sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
     sim_timer_set(env, c->timers + KAFKA_TIMER_UNCLEAN,
-                  kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL));
+                  kafka_phase(env, kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL)));
     sim_timer_set(env, c->timers + KAFKA_TIMER_REBALANCE,
                   (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
 }

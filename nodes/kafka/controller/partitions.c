@@ -20,6 +20,13 @@ void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint
 
 /* ---- Elections ----------------------------------------------------------------------------- */
 
+static bool has_elr(const struct kafka_controller *c, const struct sim_env *env)
+{
+    return sim_setting(env, KAFKA_CONTROLLER_ELR) > 0 &&
+           !kafka_has_bug(c->bugs, KAFKA_M15_LAST_REPLICA_STANDING);
+}
+
+/* Set the ISR of a partition, and elect a leader if it needs one. */
 static void change(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                    kafka_set target, kafka_set lossy, enum kafka_election election)
 {
@@ -31,9 +38,9 @@ static void change(struct kafka_controller *c, struct sim_env *env, uint32_t num
         .lossy = lossy,
         .election = election == KAFKA_ELECT_ANY && unclean ? KAFKA_ELECT_UNCLEAN : election,
         .min_isr = kafka_effective_min_isr(&c->image, &partition),
-        .elr = sim_setting(env, KAFKA_CONTROLLER_ELR) > 0,
-        .missing_rules = ~c->rules,
-        .bugs = c->bugs};
+        .elr = has_elr(c, env),
+        .missing_rules = ~c->rules | (uint64_t)kafka_has_bug(c->bugs, KAFKA_M69_REASSIGN_WAITS)
+                                         << KAFKA_RULE_LENIENT_REASSIGNMENT};
     if (kafka_elect(&partition, &how)) {
         kafka_write_partition(c, env, number, &partition);
     }
@@ -75,7 +82,8 @@ static void move_leader(struct kafka_controller *c, struct sim_env *env, uint32_
 void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t broker, bool lossy)
 {
     const kafka_set gone = kafka_bit((int32_t)broker);
-    const kafka_set lost = lossy && sim_setting(env, KAFKA_CONTROLLER_ELR) > 0 ? gone : 0;
+    const kafka_set lost =
+        lossy && has_elr(c, env) && !kafka_has_bug(c->bugs, KAFKA_M17_ELR_KEEPS_UNCLEAN) ? gone : 0;
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         const struct kafka_partition_info *p = &c->image.partitions[i];
         if ((p->isr & gone) || (p->elr & lost)) {
@@ -136,6 +144,7 @@ void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
     uint8_t bytes[KAFKA_ANSWER_BYTES];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
+    const int32_t request = kafka_take32(&in);
     const uint32_t sender = (uint32_t)kafka_take32(&in);
     const int64_t broker_epoch = kafka_take64(&in);
     if (in.bad || sender >= KAFKA_BROKERS_MAX) {
@@ -143,6 +152,7 @@ void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
     }
     const bool stale = c->image.brokers[sender].epoch != broker_epoch;
     kafka_put32(&out, stale ? KAFKA_STALE_BROKER_EPOCH : KAFKA_NONE);
+    kafka_put32(&out, request);
     while (!stale && kafka_left(&in) > 0) {
         const uint32_t number = (uint32_t)kafka_take32(&in);
         struct kafka_alter asked = {.sender = sender};

@@ -35,26 +35,44 @@ static void fence(struct kafka_controller *c, struct sim_env *env, uint32_t brok
     kafka_broker_gone(c, env, broker, false);
 }
 
+/* The unfenced broker with the oldest heartbeat, any of them if there are several; or
+ * KAFKA_BROKERS_MAX. */
+static uint32_t longest_silent(const struct kafka_controller *c, struct sim_env *env)
+{
+    uint32_t oldest = KAFKA_BROKERS_MAX;
+    uint32_t ties = 0;
+    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        const struct kafka_broker_info *info = &c->image.brokers[i];
+        if (info->epoch < 0 || info->fenced || c->contact_ns[i] == 0) {
+            continue;
+        }
+        if (ties == 0 || c->contact_ns[i] < c->contact_ns[oldest]) {
+            oldest = i;
+            ties = 1;
+        } else if (c->contact_ns[i] == c->contact_ns[oldest] &&
+                   sim_random_between(env, 0, ties++) == 0) {
+            oldest = i;
+        }
+    }
+    return oldest;
+}
+
 /* Fence one broker at a time, as Kafka does: if all fail, the order decides which one stays in the
  * ISR. */
 void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env)
 {
     const uint64_t session_ns = kafka_ms(env, KAFKA_CONTROLLER_SESSION);
-    const uint64_t now_ns = sim_monotonic_ns(env);
-    uint32_t late = KAFKA_BROKERS_MAX;
-    for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
-        const struct kafka_broker_info *info = &c->image.brokers[i];
-        if (info->epoch >= 0 && !info->fenced && c->contact_ns[i] > 0 &&
-            c->contact_ns[i] + session_ns < now_ns &&
-            (late == KAFKA_BROKERS_MAX || c->contact_ns[i] < c->contact_ns[late])) {
-            late = i;
-        }
+    const uint32_t broker = longest_silent(c, env);
+    const uint64_t silent_ns =
+        broker < KAFKA_BROKERS_MAX ? sim_monotonic_ns(env) - c->contact_ns[broker] : 0;
+    uint64_t delay_ns = SIM_MS;
+    if (silent_ns >= session_ns) {
+        fence(c, env, broker);
+    } else {
+        delay_ns = kafka_has_rule(c->rules, KAFKA_RULE_PERIODIC_FENCING) ? session_ns / 8
+                                                                         : session_ns - silent_ns;
     }
-    if (late < KAFKA_BROKERS_MAX) {
-        fence(c, env, late);
-    }
-    sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS,
-                  late < KAFKA_BROKERS_MAX ? SIM_MS : session_ns / 8);
+    sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS, delay_ns);
 }
 
 /* ---- Registration -------------------------------------------------------------------------- */
@@ -74,7 +92,7 @@ static enum kafka_error try_register(struct kafka_controller *c, struct sim_env 
     if (old.epoch >= 0 && old.incarnation == r->incarnation) {
         return KAFKA_NONE; /* A retry: the answer was lost. */
     }
-    if (contact_ns > 0 &&
+    if (contact_ns > 0 && (!old.fenced || kafka_has_rule(c->rules, KAFKA_RULE_PERIODIC_FENCING)) &&
         sim_monotonic_ns(env) - contact_ns < kafka_ms(env, KAFKA_CONTROLLER_SESSION)) {
         return KAFKA_DUPLICATE_BROKER_REGISTRATION; /* Its last incarnation may still be running. */
     }

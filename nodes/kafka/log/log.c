@@ -4,21 +4,19 @@
 
 /* ---- The epochs' own file ------------------------------------------------------------------ */
 
-/* Epochs without records are stored only in this file. */
+/* The log start offset, and epochs without records, are stored only in this file. */
 static void save_epochs(struct kafka_log *log, struct sim_env *env)
 {
-    uint8_t bytes[64 * EPOCH_BYTES];
+    uint8_t bytes[8 + 64 * EPOCH_BYTES];
     const uint32_t kept = log->epochs.count < 64 ? log->epochs.count : 64;
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put64(&out, log->start);
     for (uint32_t i = log->epochs.count - kept; i < log->epochs.count; i++) {
         kafka_put32(&out, log->epochs.list[i].epoch);
         kafka_put64(&out, log->epochs.list[i].start);
     }
-    sim_disk_truncate(env, log->file + 1, 0);
-    if (kept > 0) {
-        /* If this fails, the epochs that have records are found in the log. */
-        (void)!sim_disk_write(env, log->file + 1, 0, bytes, out.size, (struct sim_label){0});
-    }
+    /* If this fails, the epochs that have records are found in the log. */
+    (void)!sim_disk_write(env, log->file + 1, 0, bytes, out.size, (struct sim_label){0});
 }
 
 static void load_epochs(struct kafka_log *log, struct sim_env *env)
@@ -26,6 +24,7 @@ static void load_epochs(struct kafka_log *log, struct sim_env *env)
     uint32_t size_bytes = 0;
     const uint8_t *bytes = sim_disk_read(env, log->file + 1, 0, &size_bytes);
     struct kafka_in in = kafka_in(bytes, size_bytes);
+    log->start = log->leo = kafka_take64(&in);
     while (bytes && kafka_left(&in) >= EPOCH_BYTES) {
         const int32_t epoch = kafka_take32(&in);
         kafka_epochs_assign(&log->epochs, env, epoch, kafka_take64(&in));
@@ -53,8 +52,7 @@ bool kafka_log_batch(const struct kafka_log *log, const struct sim_env *env, uin
     return bytes != NULL;
 }
 
-/* The number of the batch that has `offset`, or of the first one after it. */
-static uint64_t find(const struct kafka_log *log, const struct sim_env *env, int64_t offset)
+uint64_t kafka_log_find(const struct kafka_log *log, const struct sim_env *env, int64_t offset)
 {
     struct kafka_batch batch;
     uint64_t low = sim_disk_begin(env, log->file);
@@ -106,7 +104,8 @@ static void take_marker(struct kafka_log *log, struct sim_env *env, struct kafka
                         const struct kafka_batch *batch)
 {
     if (s->open_from >= 0) {
-        s->ended_from = s->open_from;
+        /* An earlier marker may still be above the high watermark, too. */
+        s->ended_from = s->ended_at >= log->hw ? s->ended_from : s->open_from;
         s->ended_at = batch->base;
         if (kafka_batch_value(batch, 0) == 0) {
             remember_aborted(log, env,
@@ -170,6 +169,7 @@ enum sim_status kafka_log_append(struct kafka_log *log, struct sim_env *env,
     if (status == SIM_OK) {
         assign_epoch(log, env, batch->epoch, batch->base);
         log->leo += batch->count;
+        log->size_bytes += out.size + out.padding;
         remember_producer(log, env, batch);
     }
     return status;
@@ -192,11 +192,42 @@ static void rebuild_producers(struct kafka_log *log, struct sim_env *env)
     }
 }
 
+/* The real size of the batches with the offsets from .. to. */
+static uint64_t size_between(const struct kafka_log *log, const struct sim_env *env, int64_t from,
+                             int64_t to)
+{
+    struct kafka_batch batch;
+    uint64_t size_bytes = 0;
+    for (uint64_t i = kafka_log_find(log, env, from);
+         kafka_log_batch(log, env, i, &batch) && batch.base + batch.count <= to; i++) {
+        size_bytes += kafka_batch_size(&batch);
+    }
+    return size_bytes;
+}
+
+void kafka_log_raise_start(struct kafka_log *log, struct sim_env *env, int64_t start)
+{
+    log->size_bytes -= size_between(log, env, log->start, start);
+    log->start = start;
+    kafka_epochs_truncate_start(&log->epochs, start);
+    save_epochs(log, env);
+}
+
+void kafka_log_discard(const struct kafka_log *log, struct sim_env *env, int64_t offset)
+{
+    sim_disk_discard(env, log->file,
+                     kafka_log_find(log, env, offset < log->start ? offset : log->start));
+}
+
 void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offset)
 {
+    if (offset < log->start) {
+        kafka_log_restart_at(log, env, offset);
+    }
     if (offset < log->leo) {
         struct kafka_batch batch;
-        const uint64_t first = find(log, env, offset);
+        const uint64_t first = kafka_log_find(log, env, offset);
+        log->size_bytes -= size_between(log, env, offset, log->leo);
         log->leo = kafka_log_batch(log, env, first, &batch) ? batch.base : log->start;
         sim_disk_truncate(env, log->file, first);
         rebuild_producers(log, env);
@@ -211,10 +242,11 @@ void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t of
 {
     sim_disk_truncate(env, log->file, 0);
     kafka_epochs_release(&log->epochs, env);
-    save_epochs(log, env);
     kafka_sequences_release(&log->producers, env);
     log->aborted_count = 0;
     log->start = log->hw = log->leo = offset;
+    log->size_bytes = 0;
+    save_epochs(log, env);
 }
 
 /* ---- Reading ------------------------------------------------------------------------------- */
@@ -223,7 +255,7 @@ void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t of
                     uint32_t max_bytes, bool committed, struct kafka_out *out)
 {
     uint64_t read_bytes = 0;
-    for (uint64_t i = find(log, env, offset); i < sim_disk_end(env, log->file); i++) {
+    for (uint64_t i = kafka_log_find(log, env, offset); i < sim_disk_end(env, log->file); i++) {
         uint32_t size_bytes;
         const uint8_t *bytes = sim_disk_read(env, log->file, i, &size_bytes);
         if (!bytes || (int64_t)sim_get64(bytes) >= end || out->capacity - out->size < size_bytes) {
@@ -262,15 +294,21 @@ void kafka_log_load(struct kafka_log *log, struct sim_env *env, uint32_t file)
             break;
         }
         if (i == begin) {
-            log->start = log->leo = batch.base;
+            log->leo = batch.base;
+            log->start = log->start > batch.base ? log->start : batch.base;
         }
         /* The epochs' file may be older or newer than the log's end. */
-        if (kafka_epochs_at(&log->epochs, batch.base) != batch.epoch) {
+        if (batch.base >= log->start && kafka_epochs_at(&log->epochs, batch.base) != batch.epoch) {
             kafka_epochs_assign(&log->epochs, env, batch.epoch, batch.base);
         }
         log->leo += batch.count;
+        log->size_bytes += log->leo > log->start ? kafka_batch_size(&batch) : 0;
         remember_producer(log, env, &batch);
     }
+    if (log->leo < log->start) {
+        kafka_log_restart_at(log, env, log->start);
+    }
+    kafka_log_discard(log, env, log->start);
     while (log->epochs.count > 0 && log->epochs.list[log->epochs.count - 1].start > log->leo) {
         log->epochs.count--;
     }

@@ -18,10 +18,11 @@ struct kafka_aborted { /* A transaction in this partition. */
 };
 
 struct kafka_log {
-    uint32_t file; /* A record for each batch; the next file has the epochs, as in Kafka. */
-    int64_t start; /* Log start offset. */
-    int64_t hw;    /* High watermark. */
-    int64_t leo;   /* Log end offset. */
+    uint32_t file;       /* A record for each batch; the next file has the epochs, as in Kafka. */
+    int64_t start;       /* Log start offset. */
+    int64_t hw;          /* High watermark. */
+    int64_t leo;         /* Log end offset. */
+    uint64_t size_bytes; /* The real size of the batches from `start` on. */
     struct kafka_epochs epochs;
     struct kafka_sequences producers;
     struct kafka_aborted *aborted; /* In the order of their markers. */
@@ -41,6 +42,10 @@ SIM_NODISCARD enum sim_status kafka_log_append(struct kafka_log *log, struct sim
 void kafka_log_begin_epoch(struct kafka_log *log, struct sim_env *env, int32_t epoch);
 /* Drop all batches with records at or beyond `offset`. */
 void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offset);
+/* Raise the log start offset to the base of a batch; the batches below stay on the disk. */
+void kafka_log_raise_start(struct kafka_log *log, struct sim_env *env, int64_t start);
+/* Remove the batches below `offset` from the disk, but none from the log start offset on. */
+void kafka_log_discard(const struct kafka_log *log, struct sim_env *env, int64_t offset);
 /* Drop everything and continue at `offset`. */
 void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t offset);
 
@@ -51,6 +56,8 @@ void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t of
                     uint32_t max_bytes, bool committed, struct kafka_out *out);
 /* The last stable offset: every transaction below it has ended, with its marker committed. */
 int64_t kafka_log_stable(const struct kafka_log *log);
+/* The number of the batch that has `offset`, or of the first one after it. */
+uint64_t kafka_log_find(const struct kafka_log *log, const struct sim_env *env, int64_t offset);
 /* A batch by its number; false if it is not there. */
 bool kafka_log_batch(const struct kafka_log *log, const struct sim_env *env, uint64_t number,
                      struct kafka_batch *batch);

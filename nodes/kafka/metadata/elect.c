@@ -1,6 +1,5 @@
 #include "nodes/kafka/metadata/elect.h"
 
-#include "nodes/kafka/common/bugs.h"
 #include "nodes/kafka/common/version.h"
 
 /* The new state of the partition. */

@@ -20,7 +20,6 @@ struct kafka_elect {
     uint32_t min_isr;       /* Effective. */
     bool elr;               /* eligible.leader.replicas.version=1 */
     uint64_t missing_rules; /* enum kafka_rule: those that an older version lacks. */
-    uint64_t bugs;          /* enum kafka_controller_bug */
 };
 
 /* Change the partition, its epochs included; false if nothing had to be changed. */

@@ -1,0 +1,129 @@
+/* Retention deletes whole segments from the start of a log, and none above the high watermark.
+ * Segments are not stored: their bounds follow from the sizes and times of the batches. */
+#include "nodes/kafka/broker/broker.h"
+
+struct kafka_deletion {
+    uint64_t due_ns;
+    uint32_t partition;
+    int64_t before; /* An offset. */
+};
+
+struct segment {
+    int64_t end;
+    uint64_t size_bytes;
+    uint64_t newest_ns; /* The greatest timestamp. */
+};
+
+/* ---- Files --------------------------------------------------------------------------------- */
+
+static void wake_by(struct kafka_broker *b, struct sim_env *env, uint64_t due_ns)
+{
+    if (!b->storage.deletion_ns || due_ns < b->storage.deletion_ns) {
+        b->storage.deletion_ns = due_ns;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_DELETIONS, due_ns - sim_monotonic_ns(env));
+    }
+}
+
+void kafka_delete_records(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                          int64_t start)
+{
+    struct kafka_storage *s = &b->storage;
+    const uint32_t partition = slot->replica.partition;
+    const int64_t delay_ms =
+        kafka_log_config(b, env, partition, KAFKA_CONFIG_DELETE_DELAY, KAFKA_SET_DELETE_DELAY);
+    const uint64_t due_ns = sim_monotonic_ns(env) + (uint64_t)delay_ms * SIM_MS;
+    sim_tell(env, KAFKA_TELL_DELETED, (uint64_t[]){partition, (uint64_t)start}, 2);
+    kafka_log_raise_start(&slot->replica.log, env, start);
+    if (kafka_grow(env, &s->deletions, &s->deletion_capacity, s->deletion_count,
+                   sizeof *s->deletions)) {
+        s->deletions[s->deletion_count++] = (struct kafka_deletion){due_ns, partition, start};
+        wake_by(b, env, due_ns);
+    }
+}
+
+void kafka_delete_files(struct kafka_broker *b, struct sim_env *env)
+{
+    struct kafka_storage *s = &b->storage;
+    uint32_t kept = 0;
+    s->deletion_ns = 0;
+    for (uint32_t i = 0; i < s->deletion_count; i++) {
+        const struct kafka_deletion d = s->deletions[i];
+        if (d.due_ns <= sim_monotonic_ns(env)) {
+            kafka_log_discard(&kafka_slot(b, d.partition)->replica.log, env, d.before);
+        } else {
+            s->deletions[kept++] = d;
+            wake_by(b, env, d.due_ns);
+        }
+    }
+    s->deletion_count = kept;
+}
+
+/* ---- Segments ------------------------------------------------------------------------------ */
+
+/* The segment that begins at `start`. */
+static struct segment segment_at(const struct kafka_broker *b, struct sim_env *env,
+                                 const struct kafka_replica *r, int64_t start)
+{
+    const uint64_t max_bytes = (uint64_t)kafka_log_config(
+        b, env, r->partition, KAFKA_CONFIG_SEGMENT_BYTES, KAFKA_SET_SEGMENT_BYTES);
+    const uint64_t max_ns =
+        SIM_MS * (uint64_t)kafka_log_config(b, env, r->partition, KAFKA_CONFIG_SEGMENT_MS,
+                                            KAFKA_SET_SEGMENT_MS);
+    struct segment s = {.end = start};
+    struct kafka_batch batch;
+    uint64_t first_ns = 0;
+    for (uint64_t i = kafka_log_find(&r->log, env, start); kafka_log_batch(&r->log, env, i, &batch);
+         i++) {
+        const uint32_t size_bytes = kafka_batch_size(&batch);
+        if (s.size_bytes == 0) {
+            first_ns = batch.created_ns;
+        } else if (s.size_bytes + size_bytes > max_bytes || batch.created_ns > first_ns + max_ns) {
+            break;
+        }
+        s.end = batch.base + batch.count;
+        s.size_bytes += size_bytes;
+        s.newest_ns = batch.created_ns > s.newest_ns ? batch.created_ns : s.newest_ns;
+    }
+    return s;
+}
+
+/* The offset at which the log should start. */
+static int64_t retained_start(const struct kafka_broker *b, struct sim_env *env,
+                              const struct kafka_replica *r)
+{
+    /* -1 becomes the greatest number, which is never exceeded. */
+    const uint64_t max_bytes = (uint64_t)kafka_log_config(
+        b, env, r->partition, KAFKA_CONFIG_RETENTION_BYTES, KAFKA_SET_RETENTION_BYTES);
+    const uint64_t max_ms = (uint64_t)kafka_log_config(
+        b, env, r->partition, KAFKA_CONFIG_RETENTION_MS, KAFKA_SET_RETENTION_MS);
+    const uint64_t now_ms = sim_wall_ns(env) / SIM_MS;
+    const uint64_t oldest_ms = now_ms > max_ms ? now_ms - max_ms : 0;
+    uint64_t size_bytes = r->log.size_bytes;
+    int64_t start = r->log.start;
+    while (start < r->log.hw && (size_bytes > max_bytes || oldest_ms > 0)) {
+        const struct segment s = segment_at(b, env, r, start);
+        size_bytes -= s.size_bytes;
+        if (s.end <= start || s.end > r->log.hw ||
+            (size_bytes < max_bytes && s.newest_ns / SIM_MS >= oldest_ms)) {
+            break;
+        }
+        start = s.end;
+    }
+    return start;
+}
+
+void kafka_apply_retention(struct kafka_broker *b, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        struct kafka_slot *slot = kafka_slot(b, i);
+        if (slot && !kafka_topic_get(&b->image.topics[b->image.partitions[i].topic],
+                                     KAFKA_CONFIG_COMPACT, false)) {
+            const int64_t start = retained_start(b, env, &slot->replica);
+            if (start > slot->replica.log.start) {
+                kafka_delete_records(b, env, slot, start);
+            }
+        }
+    }
+    sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
+                  kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL));
+}

@@ -1,0 +1,176 @@
+#include "nodes/kafka/broker/broker.h"
+
+#define DIRTY_CHUNKS 16 /* Linux writes vm.dirty_bytes back in this many flushes. */
+
+int64_t kafka_log_config(const struct kafka_broker *b, const struct sim_env *env,
+                         uint32_t partition, uint32_t config, uint32_t setting)
+{
+    return kafka_topic_get(&b->image.topics[b->image.partitions[partition].topic], config,
+                           sim_setting(env, setting));
+}
+
+static void halt(struct kafka_broker *b, struct sim_env *env, enum sim_status status)
+{
+    if (b->state != KAFKA_STOPPED) {
+        sim_log(env, "KAFKA_STORAGE_ERROR: the broker stops, because its disk %s",
+                status == SIM_ENOSPC ? "is full" : "has failed");
+        sim_tell(env, KAFKA_TELL_HALTED, NULL, 0);
+    }
+    b->state = KAFKA_STOPPED;
+    sim_exit(env);
+}
+
+/* ---- The page cache ------------------------------------------------------------------------ */
+
+static void flush(struct kafka_storage *s, struct sim_env *env)
+{
+    s->dirty_bytes = 0;
+    s->must_flush = false;
+    sim_disk_sync(env, ++s->flushes);
+}
+
+static void write_back_in(struct kafka_broker *b, struct sim_env *env, uint64_t delay_ns)
+{
+    b->storage.writeback_ns = sim_monotonic_ns(env) + delay_ns;
+    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK, delay_ns);
+}
+
+void kafka_write_back(struct kafka_broker *b, struct sim_env *env)
+{
+    flush(&b->storage, env);
+    write_back_in(b, env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10);
+}
+
+bool kafka_store(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
+                 const struct kafka_batch *batch)
+{
+    struct kafka_storage *s = &b->storage;
+    struct kafka_replica *r = &slot->replica;
+    const uint64_t before_bytes = r->log.size_bytes;
+    const enum sim_status status =
+        b->state == KAFKA_STOPPED ? SIM_EIO : kafka_log_append(&r->log, env, batch);
+    if (status != SIM_OK && kafka_has_bug(b->bugs, KAFKA_M42_APPEND_AFTER_IO_ERROR)) {
+        r->log.leo += batch->count;
+    } else if (status != SIM_OK) {
+        halt(b, env, status);
+        return false;
+    }
+    s->dirty_bytes += r->log.size_bytes - before_bytes;
+    slot->unflushed += batch->count;
+    if (slot->unflushed >= kafka_log_config(b, env, r->partition, KAFKA_CONFIG_FLUSH_MESSAGES,
+                                            KAFKA_SET_FLUSH_MESSAGES)) {
+        slot->unflushed = 0;
+        s->must_flush = true;
+    }
+    const int64_t flush_ms =
+        kafka_log_config(b, env, r->partition, KAFKA_CONFIG_FLUSH_MS, KAFKA_SET_FLUSH_MS);
+    if (flush_ms < KAFKA_UNLIMITED &&
+        sim_monotonic_ns(env) + (uint64_t)flush_ms * SIM_MS < s->writeback_ns) {
+        write_back_in(b, env, (uint64_t)flush_ms * SIM_MS);
+    }
+    return true;
+}
+
+uint64_t kafka_flush_stored(struct kafka_broker *b, struct sim_env *env)
+{
+    struct kafka_storage *s = &b->storage;
+    const uint64_t tolerated = s->must_flush ? 0 : DIRTY_CHUNKS;
+    if (s->must_flush ||
+        s->dirty_bytes > (uint64_t)sim_setting(env, KAFKA_SET_DIRTY_BYTES) / DIRTY_CHUNKS) {
+        flush(s, env);
+    }
+    return s->flushes > tolerated ? s->flushes - tolerated : 0;
+}
+
+/* ---- Checkpoints of the high watermarks ---------------------------------------------------- */
+
+static int64_t saved_watermark(struct sim_env *env, uint32_t partition)
+{
+    uint32_t size_bytes = 0;
+    const uint8_t *bytes = sim_disk_read(env, KAFKA_FILE_WATERMARKS, 0, &size_bytes);
+    return bytes && 8 * partition + 8 <= size_bytes ? (int64_t)sim_get64(bytes + 8 * partition) : 0;
+}
+
+static void write_marker(const struct kafka_broker *b, struct sim_env *env)
+{
+    uint8_t epoch[8];
+    sim_put64(epoch, (uint64_t)b->epoch);
+    /* Without it the next start counts as unclean, which is safe. */
+    (void)!sim_disk_write(env, KAFKA_FILE_SHUTDOWN, 0, epoch, sizeof epoch, (struct sim_label){0});
+}
+
+void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint32_t size_bytes = 8 * b->slot_capacity;
+    uint8_t *bytes = size_bytes > 0 ? sim_alloc(env, size_bytes) : NULL;
+    for (uint32_t i = 0; bytes && i < b->slot_capacity; i++) {
+        const struct kafka_slot *slot = b->slots[i];
+        sim_put64(bytes + 8 * i, (uint64_t)(slot ? slot->replica.log.hw : saved_watermark(env, i)));
+    }
+    if (bytes) {
+        (void)!sim_disk_write(env, KAFKA_FILE_WATERMARKS, 0, bytes, size_bytes,
+                              (struct sim_label){0});
+        sim_release(env, bytes);
+    }
+    if (kafka_has_bug(b->bugs, KAFKA_M40_CLEAN_MARKER_LIE)) {
+        write_marker(b, env);
+    }
+    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
+}
+
+struct kafka_slot *kafka_open_slot(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
+    struct kafka_slot *slot = kafka_slot(b, partition);
+    if (slot || !kafka_grow(env, &b->slots, &b->slot_capacity, partition, sizeof *b->slots)) {
+        return slot;
+    }
+    slot = sim_alloc(env, sizeof *slot);
+    if (slot) {
+        struct kafka_log *log = &slot->replica.log;
+        b->slots[partition] = slot;
+        kafka_replica_init(&slot->replica, partition);
+        kafka_log_load(log, env, KAFKA_FILE_LOGS + KAFKA_LOG_FILES * partition);
+        log->hw = saved_watermark(env, partition);
+        log->hw = log->hw < log->start ? log->start : log->hw > log->leo ? log->leo : log->hw;
+    }
+    return slot;
+}
+
+/* ---- Start and stop ------------------------------------------------------------------------ */
+
+void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
+{
+    uint32_t size_bytes = 0;
+    const uint8_t *marker = sim_disk_read(env, KAFKA_FILE_SHUTDOWN, 0, &size_bytes);
+    b->previous_epoch = marker && size_bytes == 8 ? (int64_t)sim_get64(marker) : -1;
+    sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0); /* The next stop may not be clean. */
+    write_back_in(b, env, kafka_phase(env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+    sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
+    sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
+                  kafka_phase(env, kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL)));
+}
+
+void kafka_stop(struct kafka_broker *b, struct sim_env *env)
+{
+    b->state = KAFKA_STOPPED;
+    kafka_save_watermarks(b, env);
+    flush(&b->storage, env);
+}
+
+void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct kafka_storage *s = &b->storage;
+    s->flushed = event->token;
+    if (event->status != SIM_OK) {
+        halt(b, env, event->status);
+    } else if (b->state != KAFKA_STOPPED) {
+        kafka_settle_produces(b, env);
+        kafka_resume_fetchers(b, env);
+    } else if (s->marked) {
+        sim_exit(env);
+    } else if (s->flushed == s->flushes) { /* The marker promises that the logs are durable. */
+        s->marked = true;
+        write_marker(b, env);
+        flush(s, env);
+    }
+}

@@ -1,0 +1,243 @@
+#include "nodes/kafka/checks/replication.h"
+
+#include <inttypes.h>
+
+#include "nodes/kafka/broker/broker.h"
+
+/* NULL if the broker is down or has no such replica. */
+static const struct kafka_replica *replica_of(const struct sim_checker *checker, uint32_t node,
+                                              uint32_t partition)
+{
+    const struct kafka_broker *b = sim_checker_state(checker, node);
+    const struct kafka_slot *slot = b ? kafka_slot(b, partition) : NULL;
+    return slot && slot->replica.role != KAFKA_NO_ROLE ? &slot->replica : NULL;
+}
+
+struct cursor { /* Reads a log on a broker's disk backwards. */
+    const struct sim_checker *checker;
+    uint32_t node;
+    uint32_t file;
+    uint64_t number;
+    struct kafka_batch batch;
+};
+
+static struct cursor at_end(const struct sim_checker *checker, uint32_t node,
+                            const struct kafka_log *log)
+{
+    return (struct cursor){checker,
+                           node,
+                           log->file,
+                           sim_checker_disk_end(checker, node, log->file),
+                           {.base = INT64_MAX}};
+}
+
+/* Go back to the batch that has `offset`; false if none has it. */
+static bool seek(struct cursor *c, int64_t offset)
+{
+    while (c->batch.base > offset) {
+        uint32_t size_bytes;
+        const uint8_t *bytes =
+            c->number ? sim_checker_disk(c->checker, c->node, c->file, --c->number, &size_bytes)
+                      : NULL;
+        if (!bytes) {
+            return false;
+        }
+        kafka_batch_view(bytes, &c->batch);
+    }
+    return offset < c->batch.base + c->batch.count;
+}
+
+/* ---- logs_match ---------------------------------------------------------------------------- */
+
+static bool agree_at(struct cursor *a, struct cursor *b, int64_t offset)
+{
+    return seek(a, offset) && seek(b, offset) && a->batch.epoch == b->batch.epoch &&
+           kafka_batch_value(&a->batch, (uint32_t)(offset - a->batch.base)) ==
+               kafka_batch_value(&b->batch, (uint32_t)(offset - b->batch.base));
+}
+
+/* Compare the last `batches` of a follower with its leader's, if that still leads in its epoch. */
+static void compare(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r,
+                    uint64_t batches)
+{
+    const uint32_t other = sim_checker_node(checker, (uint32_t)r->leader);
+    const struct kafka_replica *leader = replica_of(checker, other, r->partition);
+    if (!leader || leader->leader_epoch != r->leader_epoch) {
+        return;
+    }
+    struct cursor own = at_end(checker, node, &r->log);
+    struct cursor leaders = at_end(checker, other, &leader->log);
+    for (int64_t offset = r->log.leo - 1;
+         offset >= r->log.start && offset >= leader->log.start && batches-- > 0;
+         offset = own.batch.base - 1) {
+        sim_checker_exercise(checker);
+        if (!agree_at(&own, &leaders, offset)) {
+            sim_checker_violate(checker, node,
+                                "%s follows %s in partition %" PRIu32
+                                ", but their logs differ at offset %" PRId64,
+                                sim_checker_name(checker, node), sim_checker_name(checker, other),
+                                r->partition, offset);
+            return;
+        }
+    }
+}
+
+/* A divergence that truncation has missed is at the log's end. */
+void kafka_match_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_MATCHED) {
+        compare(checker, told->node, replica_of(checker, told->node, (uint32_t)told->words[0]), 1);
+    }
+}
+
+void kafka_match_finish(void *state, struct sim_checker *checker)
+{
+    for (uint32_t n = 0; n < sim_checker_nodes(checker); n++) {
+        const uint32_t node = sim_checker_node(checker, n);
+        const struct kafka_broker *b = sim_checker_state(checker, node);
+        for (uint32_t i = 0; b && i < b->slot_capacity; i++) {
+            const struct kafka_slot *slot = b->slots[i];
+            if (slot && slot->replica.role == KAFKA_FOLLOWER && slot->matched) {
+                compare(checker, node, &slot->replica, UINT64_MAX);
+            }
+        }
+    }
+}
+
+/* ---- high_watermark_safe ------------------------------------------------------------------- */
+
+/* The check's map has, by partition and node, the high watermark of that leader; and under this
+ * key whether an election of the partition was unclean. */
+#define UNCLEAN UINT64_MAX
+
+/* Could the broker be elected cleanly? Its own metadata counts if it is newer than the leader's. */
+static bool is_electable(const struct kafka_broker *b, const struct kafka_replica *leader)
+{
+    const struct kafka_partition_info *p = &b->image.partitions[leader->partition];
+    const bool current =
+        p->leader_epoch == leader->leader_epoch && p->partition_epoch >= leader->partition_epoch;
+    return current && ((p->isr | p->elr) & kafka_bit((int32_t)b->self));
+}
+
+static void judge_commit(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r)
+{
+    const int64_t hw = r->log.hw;
+    const int32_t epoch = kafka_epochs_at(&r->log.epochs, hw - 1);
+    for (uint32_t i = 0; i < r->replica_count; i++) {
+        const uint32_t other = sim_checker_node(checker, (uint32_t)r->replicas[i]);
+        const struct kafka_replica *copy = replica_of(checker, other, r->partition);
+        if (copy && is_electable(sim_checker_state(checker, other), r) &&
+            (copy->log.leo < hw || kafka_epochs_at(&copy->log.epochs, hw - 1) != epoch)) {
+            sim_checker_violate(checker, node,
+                                "%s commits offset %" PRId64 " of partition %" PRIu32
+                                ", but %s, which could be elected, lacks that record",
+                                sim_checker_name(checker, node), hw - 1, r->partition,
+                                sim_checker_name(checker, other));
+        }
+    }
+}
+
+static void judge_advance(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r)
+{
+    const int64_t before = (int64_t)sim_checker_get(checker, r->partition, node);
+    if (r->log.hw > before) {
+        judge_commit(checker, node, r);
+    } else if (r->log.hw < before) {
+        sim_checker_violate(checker, node,
+                            "%s leads partition %" PRIu32
+                            ", and its high watermark falls from %" PRId64 " to %" PRId64,
+                            sim_checker_name(checker, node), r->partition, before, r->log.hw);
+    }
+    sim_checker_put(checker, r->partition, node, (uint64_t)r->log.hw);
+}
+
+void kafka_watermark_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    const uint32_t tell = told->kind == &kafka_broker_kind ? told->tell : KAFKA_BROKER_TELLS;
+    const struct kafka_replica *r =
+        tell == KAFKA_TELL_LEADER || tell == KAFKA_TELL_COMMITTED || tell == KAFKA_TELL_TRUNCATED
+            ? replica_of(checker, told->node, (uint32_t)told->words[0])
+            : NULL;
+    if (!r) {
+        return;
+    }
+    const char *name = sim_checker_name(checker, told->node);
+    sim_checker_exercise(checker);
+    if (r->log.hw < r->log.start || r->log.hw > r->log.leo) {
+        sim_checker_violate(checker, told->node,
+                            "%s has the high watermark %" PRId64 " in partition %" PRIu32
+                            ", outside its log of %" PRId64 " to %" PRId64,
+                            name, r->log.hw, r->partition, r->log.start, r->log.leo);
+    } else if (tell == KAFKA_TELL_COMMITTED) {
+        judge_advance(checker, told->node, r);
+    } else if (tell == KAFKA_TELL_LEADER) {
+        sim_checker_put(checker, r->partition, told->node, (uint64_t)r->log.hw);
+        if (told->words[3]) {
+            sim_checker_put(checker, r->partition, UNCLEAN, true);
+        }
+    } else if (told->words[2] < told->words[3] &&
+               !sim_checker_get(checker, r->partition, UNCLEAN)) {
+        sim_checker_violate(checker, told->node,
+                            "%s truncates partition %" PRIu32 " to %" PRIu64
+                            ", below its high watermark %" PRIu64,
+                            name, r->partition, told->words[2], told->words[3]);
+    }
+}
+
+/* ---- reads_stable -------------------------------------------------------------------------- */
+
+/* The check's map has the greatest high watermark of any leader by partition, and by producer the
+ * last scan that has passed a committed marker of it. */
+enum { BY_PARTITION, BY_PRODUCER };
+
+/* The first offset from `offset` on of a transaction without a committed marker; else the high
+ * watermark. This reads the log itself, not the broker's state of its producers. */
+static int64_t stable_offset(struct sim_checker *checker, uint32_t node,
+                             const struct kafka_log *log, int64_t offset, uint64_t scan)
+{
+    struct cursor c = at_end(checker, node, log);
+    int64_t stable = log->hw;
+    for (int64_t at = log->hw - 1; at >= offset && seek(&c, at); at = c.batch.base - 1) {
+        if (c.batch.flags & KAFKA_BATCH_CONTROL) {
+            sim_checker_put(checker, (uint64_t)c.batch.producer, BY_PRODUCER, scan);
+        } else if ((c.batch.flags & KAFKA_BATCH_TRANSACTIONAL) &&
+                   sim_checker_get(checker, (uint64_t)c.batch.producer, BY_PRODUCER) != scan) {
+            stable = c.batch.base;
+        }
+    }
+    return stable;
+}
+
+static void judge_read(uint64_t *scans, struct sim_checker *checker, const struct sim_told *told)
+{
+    const struct kafka_replica *r = replica_of(checker, told->node, (uint32_t)told->words[0]);
+    const int64_t end = (int64_t)told->words[2];
+    const int64_t committed = r->role == KAFKA_LEADER
+                                  ? r->log.hw
+                                  : (int64_t)sim_checker_get(checker, r->partition, BY_PARTITION);
+    const int64_t limit =
+        told->words[3] && end <= committed
+            ? stable_offset(checker, told->node, &r->log, (int64_t)told->words[1], ++*scans)
+            : committed;
+    sim_checker_exercise(checker);
+    if (end > limit) {
+        sim_checker_violate(checker, told->node,
+                            "%s lets a consumer read partition %" PRIu32 " up to %" PRId64
+                            ", beyond the %s %" PRId64,
+                            sim_checker_name(checker, told->node), r->partition, end,
+                            end > committed ? "high watermark" : "last stable offset", limit);
+    }
+}
+
+void kafka_served_told(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    if (told->kind != &kafka_broker_kind) {
+        return;
+    }
+    if (told->tell == KAFKA_TELL_SERVED) {
+        judge_read(state, checker, told);
+    } else if (told->tell == KAFKA_TELL_COMMITTED &&
+               told->words[2] > sim_checker_get(checker, told->words[0], BY_PARTITION)) {
+        sim_checker_put(checker, told->words[0], BY_PARTITION, told->words[2]);
+    }
+}
