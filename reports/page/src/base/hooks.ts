@@ -1,0 +1,42 @@
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+export interface Async<T> {
+  value?: T;
+  error?: string;
+  pending: boolean;
+}
+
+export const messageOf = (error: unknown) =>
+  error instanceof Error ? error.message : String(error);
+
+/** Runs `task` whenever `inputs` change, and aborts the previous one. */
+export function useAsync<T>(task: (signal: AbortSignal) => Promise<T>, inputs: unknown[]) {
+  const [state, setState] = useState<Async<T>>({ pending: true });
+  useEffect(() => {
+    const controller = new AbortController();
+    const settle = (result: Async<T>) => controller.signal.aborted || setState(result);
+    setState({ pending: true });
+    task(controller.signal).then(
+      (value) => settle({ value, pending: false }),
+      (error) => settle({ error: messageOf(error), pending: false }),
+    );
+    return () => controller.abort();
+  }, inputs);
+  return state;
+}
+
+/** A reference for an element, and that element's width in pixels: 0 before the first layout. */
+export function useWidth<E extends HTMLElement = HTMLDivElement>() {
+  const ref = useRef<E>(null);
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const element = ref.current as E;
+    const measure = () => setWidth(element.clientWidth);
+    // A new width changes heights, which an observer must not cause within the same frame.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    measure();
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return [ref, width] as const;
+}

@@ -1,0 +1,139 @@
+// The charts of a run. Each is one row of a table: when it applies, and its value for a bin.
+import { range } from '../base/collections';
+import { dollars, duration, instant, number, offset, percent } from '../base/format';
+import { clamp, contains, lengthNs, SECOND } from '../base/span';
+import { quantile } from '../base/statistics';
+import { clockOffsetNs } from '../engine';
+import type { Operation, RunData, Span } from '../engine/types';
+import type { Plot } from './plot';
+
+/** With fewer operations, rates and quantiles over time are noise. */
+const OPERATIONS_MIN = 50;
+const CLOCKS_MAX = 6;
+
+/** An interval, with the operations that ended in it. */
+interface Bin extends Span {
+  middleNs: number;
+  ended: Operation[];
+  succeeded: Operation[];
+}
+
+interface Kind extends Pick<Plot, 'title' | 'formatY' | 'yMax'> {
+  applies(run: RunData): boolean;
+  lines(run: RunData): [label: string, value: (bin: Bin) => number | null][];
+}
+
+const busy = (run: RunData) => run.operations.length >= OPERATIONS_MIN;
+const share = (part: Operation[], all: Operation[]) =>
+  all.length ? part.length / all.length : null;
+const latencyNs = (rank: number) => (bin: Bin) =>
+  quantile(
+    bin.succeeded.map((each) => each.endNs - each.dueNs),
+    rank,
+  );
+
+const skewedNodes = (run: RunData) =>
+  range(run.nodes.length).filter((node) =>
+    run.clocks[node]?.some((change) => change.offsetNs || change.driftPpb),
+  );
+
+const KINDS: Kind[] = [
+  {
+    title: 'Throughput: successful operations per second',
+    formatY: number,
+    applies: busy,
+    lines: () => [['', (bin) => (bin.succeeded.length * SECOND) / lengthNs(bin)]],
+  },
+  {
+    title: 'Availability: operations that succeeded',
+    formatY: percent,
+    yMax: 1,
+    applies: busy,
+    lines: () => [['', (bin) => share(bin.succeeded, bin.ended)]],
+  },
+  {
+    title: 'Latency of successful operations',
+    formatY: duration,
+    applies: busy,
+    lines: () => [
+      ['p99', latencyNs(0.99)],
+      ['median', latencyNs(0.5)],
+    ],
+  },
+  {
+    title: 'Staleness: reads that missed an acknowledged write',
+    formatY: percent,
+    applies: (run) => run.operations.some((each) => each.stale),
+    lines: () => [
+      [
+        '',
+        ({ succeeded }) =>
+          share(
+            succeeded.filter((each) => each.stale),
+            succeeded.filter((each) => each.reads),
+          ),
+      ],
+    ],
+  },
+  {
+    title: 'Clock offsets from true time',
+    formatY: offset,
+    applies: (run) => skewedNodes(run).length > 0,
+    lines: (run) =>
+      skewedNodes(run)
+        .slice(0, CLOCKS_MAX)
+        .map((node) => [run.nodes[node].name, (bin) => clockOffsetNs(run, node, bin.middleNs)]),
+  },
+  {
+    title: 'Cost of the traffic so far',
+    formatY: dollars,
+    applies: (run) => run.cost.some((sample) => sample.nanoDollars > 0),
+    lines: (run) => [
+      ['', (bin) => run.cost.findLast((sample) => sample.timeNs <= bin.middleNs)?.nanoDollars ?? 0],
+    ],
+  },
+];
+
+function binsOf(operations: Operation[], view: Span, binCount: number): Bin[] {
+  const widthNs = lengthNs(view) / binCount;
+  const bins = range(binCount).map((i): Bin => {
+    const fromNs = view.fromNs + i * widthNs;
+    return {
+      fromNs,
+      middleNs: fromNs + widthNs / 2,
+      untilNs: fromNs + widthNs,
+      ended: [],
+      succeeded: [],
+    };
+  });
+  for (const operation of operations) {
+    const bin = bins[Math.min(binCount - 1, Math.floor((operation.endNs - view.fromNs) / widthNs))];
+    bin.ended.push(operation);
+    if (operation.outcome === 'ok') bin.succeeded.push(operation);
+  }
+  return bins;
+}
+
+export function runPlots(runs: RunData[], view: Span): Plot[] {
+  const ended = runs.map((run) =>
+    run.operations.filter((each) => each.outcome !== 'open' && contains(view, each.endNs)),
+  );
+  const binCount = clamp(Math.round(ended[0].length / 12), 20, 120);
+  const bins = ended.map((operations) => binsOf(operations, view, binCount));
+  const runNames = runs.length > 1 ? ['first run', 'second run'] : [''];
+  return KINDS.filter((kind) => runs.some(kind.applies)).map((kind) => ({
+    ...kind,
+    xs: bins[0].map((bin) => bin.middleNs),
+    domain: [view.fromNs, view.untilNs],
+    formatX: instant,
+    series: runs
+      .flatMap((run, r) =>
+        kind.lines(run).map(([label, value], order) => ({
+          order,
+          label: [runNames[r], label].filter(Boolean).join(', '),
+          ys: bins[r].map((bin) => (bin.fromNs < run.endNs ? value(bin) : null)),
+        })),
+      )
+      .sort((a, b) => a.order - b.order),
+  }));
+}

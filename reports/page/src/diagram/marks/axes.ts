@@ -1,0 +1,42 @@
+// The grid, the times and the names of the lanes.
+import { shorten } from '../../base/format';
+import { NAME_LENGTH_MAX, ZONE_LENGTH_MAX } from '../layout/frame';
+import { line, type Type, textWidth } from '../surface/surface';
+import type { Pen, Scene } from './scene';
+
+const SMALL: Type = { colour: 'secondary', size: 10.5 };
+
+export const ticksOf = (scene: Scene) =>
+  scene.scale.ticks(scene.vertical ? (scene.steps.length ? 14 : 40) : 84);
+
+export function drawGrid(pen: Pen, scene: Scene) {
+  for (const { timeNs, text } of ticksOf(scene)) {
+    const along = Math.round(scene.scale.pixel(timeNs)) + 0.5;
+    line(pen, [along, scene.near], [along, scene.far], { stroke: 'grid' });
+    if (!scene.labelsAxis) continue;
+    if (scene.vertical) pen.label(text, [along, 0], SMALL);
+    else pen.label(text, [along, scene.far + 10], { ...SMALL, align: 'center' });
+  }
+}
+
+/** "controller2" becomes "con2": the number distinguishes the lanes. */
+export function abbreviate(name: string, lengthMax: number): string {
+  if (name.length <= lengthMax) return name;
+  const digits = name.includes('×') ? '' : (/\d*$/.exec(name)?.[0] ?? '');
+  return name.split(' ×')[0].slice(0, Math.max(1, lengthMax - digits.length)) + digits;
+}
+
+export function drawLaneNames(pen: Pen, { lanes, scale, pitch, vertical }: Scene) {
+  lanes.forEach(({ label, zone, centre, client }, i) => {
+    const type: Type = { colour: client ? 'secondary' : 'text', size: 12, bold: !client };
+    const newZone = zone === lanes[i - 1]?.zone ? '' : shorten(zone, ZONE_LENGTH_MAX);
+    if (vertical) {
+      const name = abbreviate(label, Math.floor(pitch / textWidth('n', 11.5)));
+      pen.text(name, [scale.start - 10, centre], { ...type, size: 11, align: 'center' });
+      if (newZone) pen.label(newZone, [scale.start - 24, centre], { ...SMALL, align: 'center' });
+    } else {
+      pen.text(abbreviate(label, NAME_LENGTH_MAX), [0, centre], type);
+      if (newZone) pen.text(newZone, [scale.start - 8, centre], { ...SMALL, align: 'end' });
+    }
+  });
+}

@@ -1,0 +1,43 @@
+import type { Surface } from '../surface/surface';
+import { drawGrid, drawLaneNames } from './axes';
+import { drawInFlight, drawMessageNames, drawMessages } from './messages';
+import {
+  drawClocks,
+  drawCurtain,
+  drawDifference,
+  drawFaultLabels,
+  drawFaults,
+  drawSelectedTime,
+  drawViolation,
+} from './moments';
+import { drawOperations } from './operations';
+import { drawLifelines, drawRoles } from './roles';
+import { type Mark, penFor, type Scene, visible } from './scene';
+
+/** Draws one run in any form, from back to front, and returns the marks that it used. */
+export function drawScene(surface: Surface, scene: Scene): Set<Mark> {
+  const pen = penFor(surface, scene);
+  const { scale } = scene;
+  const length = Math.max(0, scale.pixel(visible(scene).untilNs) - scale.start);
+  const clipped = (draw: () => void) => pen.clip([scale.start, 0, length, scene.far], draw);
+
+  clipped(() => drawFaults(pen, scene));
+  drawGrid(pen, scene);
+  drawLaneNames(pen, scene);
+  if (scene.clocks) drawClocks(pen, scene);
+  clipped(() => {
+    drawLifelines(pen, scene);
+    drawMessages(pen, scene);
+    drawRoles(pen, scene);
+    drawOperations(pen, scene);
+    drawInFlight(pen, scene);
+  });
+  drawSelectedTime(pen, scene);
+  drawViolation(pen, scene);
+  drawDifference(pen, scene);
+  drawFaultLabels(pen, scene);
+  drawMessageNames(pen, scene);
+  drawCurtain(pen, scene);
+  pen.flush();
+  return pen.marks;
+}

@@ -1,0 +1,118 @@
+// Marks that cross the lanes: faults, the violation, the first difference, the selected time.
+import { groupBy, unique } from '../../base/collections';
+import { instant, offset, shorten, spaced } from '../../base/format';
+import { contains, lengthNs, overlaps } from '../../base/span';
+import { clockOffsetNs } from '../../engine';
+import { faultLabel } from '../../words/descriptions';
+import { circle, line, type Paint, type Type } from '../surface/surface';
+import { ticksOf } from './axes';
+import { bar, barThickness, type Pen, type Scene, visible } from './scene';
+
+const RED: Type = { colour: 'failure', size: 11, halo: true };
+
+function rule(pen: Pen, scene: Scene, timeNs: number, paint: Paint) {
+  const along = scene.scale.pixel(timeNs);
+  line(pen, [along, scene.near - 2], [along, scene.far], paint);
+}
+
+/** Labels a moment on whichever side has room. */
+function annotate(pen: Pen, scene: Scene, timeNs: number, text: string, type: Type): boolean {
+  const along = Math.max(scene.scale.start, scene.scale.pixel(timeNs));
+  if (scene.vertical) {
+    return (
+      !scene.steps.length &&
+      pen.label(text, [along + 9, scene.far], { ...type, size: 10, align: 'end' })
+    );
+  }
+  const row = scene.near - 11;
+  return (
+    pen.label(text, [along + 2, row], type) ||
+    pen.label(text, [along - 5, row], { ...type, align: 'end' })
+  );
+}
+
+const faultsInView = (scene: Scene) =>
+  scene.run.faults.filter((fault) => overlaps(fault, visible(scene)));
+
+export function drawFaults(pen: Pen, scene: Scene) {
+  for (const fault of faultsInView(scene)) {
+    for (const lane of unique(fault.nodes.map((node) => scene.laneOf[node]))) {
+      pen.box(bar(scene, fault, lane.centre, Math.min(scene.pitch - 3, 64)), { fill: 'fault' });
+      if (lengthNs(fault) > 0) pen.marks.add('fault');
+    }
+  }
+}
+
+export function drawFaultLabels(pen: Pen, scene: Scene) {
+  const together = groupBy(faultsInView(scene), (fault) => `${fault.fromNs} ${fault.kind}`);
+  // Among many faults, the reader could not tell which one a label names.
+  if (together.length > 12) return;
+  for (const faults of together.sort((a, b) => lengthNs(b[0]) - lengthNs(a[0]))) {
+    const { fromNs } = faults[0];
+    const labelled = annotate(pen, scene, fromNs, shorten(faultLabel(scene.run, faults), 48), RED);
+    if (!labelled || fromNs < scene.scale.view.fromNs) continue;
+    const along = scene.scale.pixel(fromNs);
+    const edge = scene.vertical ? scene.far : scene.near;
+    line(pen, [along, edge - 5], [along, edge + 2], { stroke: 'failure' });
+  }
+}
+
+export function drawViolation(pen: Pen, scene: Scene) {
+  const { violation } = scene.run;
+  if (!violation || !contains(visible(scene), violation.timeNs)) return;
+  rule(pen, scene, violation.timeNs, { stroke: 'failure', width: 1.8 });
+  annotate(pen, scene, violation.timeNs, `${spaced(violation.check)} violated`, {
+    ...RED,
+    bold: true,
+  });
+  const lane = scene.laneOf[violation.node];
+  const ring: Paint = { fill: 'background', stroke: 'failure', width: 2.4 };
+  if (lane) circle(pen, [scene.scale.pixel(violation.timeNs), lane.centre], 6.5, ring);
+}
+
+export function drawDifference(pen: Pen, scene: Scene) {
+  const { differenceNs } = scene;
+  if (differenceNs === null || !contains(visible(scene), differenceNs)) return;
+  rule(pen, scene, differenceNs, { stroke: 'text', dash: [3, 3] });
+  annotate(pen, scene, differenceNs, 'first difference', { ...RED, colour: 'secondary' });
+}
+
+export function drawSelectedTime(pen: Pen, scene: Scene) {
+  if (!contains(visible(scene), scene.timeNs)) return;
+  rule(pen, scene, scene.timeNs, { stroke: 'text', width: 1.2 });
+  circle(pen, [scene.scale.pixel(scene.timeNs), scene.near - 1], 3, { fill: 'text' });
+}
+
+/** What each node's wall clock reads at the selected time, and its offset at each grid line. */
+export function drawClocks(pen: Pen, scene: Scene) {
+  const times = [scene.timeNs, ...ticksOf(scene).map((tick) => tick.timeNs)];
+  for (const timeNs of times.filter((each) => contains(visible(scene), each))) {
+    const selected = timeNs === scene.timeNs;
+    const type: Type = {
+      colour: selected ? 'text' : 'secondary',
+      size: 10,
+      bold: selected,
+      halo: true,
+    };
+    for (const { nodes, centre, client } of scene.lanes) {
+      if (client || nodes.length > 1) continue;
+      const offsetNs = clockOffsetNs(scene.run, nodes[0], timeNs);
+      const along = scene.scale.pixel(timeNs);
+      const text = selected ? instant(timeNs + offsetNs) : offset(offsetNs);
+      if (!selected && offsetNs === 0) continue;
+      if (scene.vertical) pen.label(text, [along - 7, centre], { ...type, align: 'center' });
+      else pen.label(text, [along + 4, centre + barThickness(scene) / 2 + 6], type);
+    }
+  }
+}
+
+export function drawCurtain(pen: Pen, { scale, curtainNs, near, far }: Scene) {
+  const from = Math.max(scale.start, scale.pixel(curtainNs));
+  if (scale.end - from < 60) return;
+  pen.text('?', [(from + scale.end) / 2, (near + far) / 2], {
+    colour: 'follower',
+    size: 48,
+    bold: true,
+    align: 'center',
+  });
+}

@@ -1,0 +1,51 @@
+// The current view as an SVG picture for slides: headline, diagrams, steps and hashes.
+import { instant } from '../base/format';
+import type { Palette } from '../styles/palette';
+import type { Headline } from '../words/headline';
+import { STORY_LINE, STORY_TYPE, wrap } from './layout/story';
+import { drawScene } from './marks/draw';
+import type { Scene } from './marks/scene';
+import type { Surface, Type } from './surface/surface';
+import { SvgSurface } from './surface/svg';
+
+/** The room for the diagrams. With headline and margins the picture is about 16:9. */
+export const SLIDE = { width: 1200, height: 540 };
+const MARGIN = 40;
+const BODY: Type = { colour: 'text', size: STORY_TYPE };
+
+function drawSteps(surface: Surface, { steps, scale, width }: Scene) {
+  const left = width + 100;
+  for (const { timeNs, causes } of steps) {
+    const top = scale.pixel(timeNs);
+    surface.text(instant(timeNs), [width + 24, top], { ...BODY, bold: true });
+    const lines = causes.flatMap((cause) => wrap(cause.text, STORY_TYPE, SLIDE.width - left));
+    for (const [i, text] of lines.entries()) surface.text(text, [left, top + i * STORY_LINE], BODY);
+  }
+}
+
+export function slideOf(scenes: Scene[], headline: Headline, palette: Palette): string {
+  const svg = new SvgSurface(palette);
+  const title = headline.sentences.map(({ premise = '', text }) => premise + text).join(' ');
+  let y = MARGIN / 2;
+  function write(text: string, type: Type) {
+    for (const line of wrap(text, type.size, SLIDE.width)) {
+      y += 1.4 * type.size;
+      svg.text(line, [MARGIN, y - type.size / 2], type);
+    }
+    y += 8;
+  }
+  write(title, { ...BODY, size: 24, bold: true });
+  scenes.forEach((scene, i) => {
+    write(headline.runNames[i], { ...BODY, bold: true });
+    svg.translate([MARGIN, y], () => {
+      drawScene(svg, scene);
+      drawSteps(svg, scene);
+    });
+    y += scene.height;
+  });
+  const sources = scenes.map(
+    ({ run }) => `seed ${run.result.seed}, hash ${run.result.hash || 'unknown'}`,
+  );
+  write(`Fallacy: ${sources.join('; ')}`, { colour: 'secondary', size: 10 });
+  return svg.finish(title, SLIDE.width + 2 * MARGIN, y + MARGIN / 2);
+}

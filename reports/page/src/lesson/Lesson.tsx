@@ -1,0 +1,133 @@
+// The current step of a lesson, in place of the headline.
+import { Button } from '../base/controls';
+import { list } from '../base/format';
+import type { LessonStep, Run } from '../engine/types';
+import { withSets } from '../link/link';
+import { Sentences } from '../shell/Headline';
+import { prediction, stepNumber } from '../state/place';
+import { unfold } from '../state/playback';
+import { headline, runs } from '../state/runs';
+import { branch, open } from '../state/session';
+import { changeWords } from '../words/premise';
+import { Task } from './Task';
+
+export interface StepProps {
+  run: Run;
+  step: LessonStep;
+}
+
+function Predict({ step }: StepProps) {
+  const chosen = prediction.value;
+  function choose(choice: number) {
+    if (chosen !== null) return;
+    prediction.value = choice;
+    unfold(step.atNs ?? 0);
+  }
+  return (
+    <>
+      <fieldset class="row actions choices" aria-label="Your prediction">
+        {step.choices.map((text, i) => (
+          <Button
+            key={text}
+            aria-pressed={i === chosen}
+            aria-disabled={chosen !== null}
+            onClick={() => choose(i)}
+          >
+            {text}
+          </Button>
+        ))}
+      </fieldset>
+      <p class="reason" role="status">
+        {chosen !== null && (
+          <>
+            {chosen === step.correct ? (
+              <b>Correct.</b>
+            ) : (
+              <b class="bad">No, the answer is “{step.choices[step.correct]}”.</b>
+            )}{' '}
+            {step.because}
+          </>
+        )}
+      </p>
+    </>
+  );
+}
+
+function Change({ run, step }: StepProps) {
+  const compared = runs.value.at(1)?.spec.sets.join() === withSets(run.spec, step.sets).sets.join();
+  const outcome = headline.value.sentences
+    .map(({ premise = '', text }) => premise + text)
+    .join(' ');
+  return (
+    <>
+      <p class="row actions choices">
+        <Button
+          aria-pressed={compared}
+          onClick={() => branch(withSets(run.spec, compared ? [] : step.sets))}
+        >
+          Run with {list(step.sets.map((set) => changeWords(run, set)))}
+        </Button>
+      </p>
+      <p class="reason" role="status">
+        {compared && (
+          <>
+            <b>{outcome}</b> {step.because}
+          </>
+        )}
+      </p>
+    </>
+  );
+}
+
+const Watch = ({ step }: StepProps) => <p class="reason">{step.because}</p>;
+
+const BODIES = { predict: Predict, run: Watch, see: Watch, change: Change, task: Task };
+
+export const goToStep = (run: Run, step: number) => open({ specs: [run.spec], step });
+
+export function Lesson({ run, step }: StepProps) {
+  const Body = BODIES[step.kind];
+  const number = stepNumber.value;
+  const last = number === run.steps.length;
+  return (
+    <div class="lesson">
+      <nav class="tabs" aria-label="Steps of the lesson">
+        {run.steps.map(({ kind }, i) => (
+          <Button
+            key={i}
+            aria-pressed={i + 1 === number}
+            aria-label={`Step ${i + 1}: ${kind}`}
+            onClick={() => goToStep(run, i + 1)}
+          >
+            {i + 1} <span>{kind}</span>
+          </Button>
+        ))}
+        <Button class="next" onClick={() => goToStep(run, last ? 0 : number + 1)}>
+          {last ? 'Explore the run' : 'Next step'} ›
+        </Button>
+      </nav>
+      <Sentences sentences={[{ premise: step.text, text: '', bad: false }]} />
+      <Body key={number} run={run} step={step} />
+    </div>
+  );
+}
+
+/** On paper, a lesson lists its questions and tasks without their answers. */
+export function Worksheet({ run }: { run: Run }) {
+  return (
+    <ol class="worksheet">
+      {run.steps
+        .filter((step) => step.kind === 'predict' || step.kind === 'task')
+        .map((step) => (
+          <li key={step}>
+            {step.text}
+            <ul>
+              {step.choices.map((choice) => (
+                <li key={choice}>{choice}</li>
+              ))}
+            </ul>
+          </li>
+        ))}
+    </ol>
+  );
+}

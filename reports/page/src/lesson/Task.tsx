@@ -1,0 +1,100 @@
+// A task that checks itself. The reader's attempt is the second run.
+import { Button, CopyButton, Field, Select } from '../base/controls';
+import { count, sentence } from '../base/format';
+import { useAsync } from '../base/hooks';
+import type { LessonStep, Run } from '../engine/types';
+import { withSets } from '../link/link';
+import { runs } from '../state/runs';
+import { branch, engine } from '../state/session';
+import { changeSetting, changesOf } from '../whatif/changes';
+import { FaultActions } from '../whatif/FaultActions';
+import { settingName, splitSet } from '../words/premise';
+import type { StepProps } from './Lesson';
+
+function Knob({
+  attempt,
+  knob: { path, values },
+}: {
+  attempt: Run;
+  knob: LessonStep['knobs'][number];
+}) {
+  const label = settingName(path);
+  const value = new Map(changesOf(attempt).map(splitSet)).get(path) ?? '';
+  const control = { label, value, onChange: (text: string) => changeSetting(attempt, path, text) };
+  return (
+    <p class="row">
+      {label}
+      {values.length ? (
+        <Select
+          {...control}
+          options={['', ...values]}
+          words={(text) => text.replaceAll('"', '') || 'unchanged'}
+        />
+      ) : (
+        <Field {...control} />
+      )}
+    </p>
+  );
+}
+
+function Verdict({ run, step, attempt }: StepProps & { attempt: Run }) {
+  const { value, error } = useAsync(
+    () => engine.checkTask(step, run.spec, attempt.spec),
+    [attempt],
+  );
+  if (!value)
+    return (
+      <p class="reason" aria-busy={!error}>
+        {error ?? 'Checking…'}
+      </p>
+    );
+  if (!value.solved)
+    return (
+      <p class="reason">
+        <b class="bad">Not yet.</b> {value.reasons.map(sentence).join(' ')}
+      </p>
+    );
+  return (
+    <>
+      <p class="reason">
+        <b>Solved.</b> {step.because}
+      </p>
+      <p class="result actions">
+        <code>{value.line}</code>
+        <CopyButton label="Copy the result" text={() => value.line} />
+      </p>
+    </>
+  );
+}
+
+export function Task({ run, step }: StepProps) {
+  const attempt = runs.value.at(1);
+  return (
+    <>
+      <div class="task">
+        {step.knobs.map((knob) => (
+          <Knob key={knob.path} attempt={attempt ?? run} knob={knob} />
+        ))}
+        {step.faults > 0 && <FaultActions run={attempt ?? run} />}
+        {attempt && (
+          <p class="row">
+            <Button class="link" onClick={() => branch(run.spec)}>
+              Start again
+            </Button>
+            <Button class="link" onClick={() => branch(withSets(run.spec, step.sets))}>
+              Show a solution
+            </Button>
+          </p>
+        )}
+      </div>
+      <div role="status">
+        {attempt && <Verdict run={run} step={step} attempt={attempt} />}
+        {!attempt && step.faults > 0 && (
+          <p class="reason">
+            You may add {count(step.faults, 'fault')}. Select its time in the diagram first.
+          </p>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+// The state at the selected time: logs, each node's facts, and the messages in flight.
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { range } from '../base/collections';
+import { Button } from '../base/controls';
+import { instant, offset, spaced } from '../base/format';
+import { messageOf, useWidth } from '../base/hooks';
+import type { Moment, Run } from '../engine/types';
+import { clocks, scope, selection, selectMessage, timeNs } from '../state/view';
+import { messageTitle, namesOf } from '../words/descriptions';
+import { Logs } from './Logs';
+import { logTables } from './log-table';
+import { ShortList } from './ShortList';
+
+/** Asks for one moment at a time, and skips those that the reader has already left. */
+function useMoment(run: Run, wantedNs: number) {
+  const [answer, setAnswer] = useState<{
+    run?: Run;
+    atNs?: number;
+    moment?: Moment;
+    error?: string;
+  }>({});
+  const asking = useRef(false);
+  const current = answer.run === run && answer.atNs === wantedNs;
+  useEffect(() => {
+    if (current || asking.current) return;
+    asking.current = true;
+    run
+      .look(Math.min(wantedNs, run.endNs))
+      .then(
+        (moment) => ({ moment }),
+        (error) => ({ error: messageOf(error) }),
+      )
+      .then((result) => {
+        asking.current = false;
+        setAnswer({ run, atNs: wantedNs, ...result });
+      });
+  });
+  return { ...(answer.run === run ? answer : {}), current };
+}
+
+interface Props {
+  run: Run;
+  moment: Moment;
+}
+
+function NodeFacts({ run, moment, node }: Props & { node: number }) {
+  const { up, paused, facts, unreachable, wallNs } = moment.nodes[node];
+  const servers = unreachable.filter((peer) => !run.nodes[peer].client);
+  const trouble = [
+    !up && 'down',
+    paused && 'paused',
+    servers.length > 0 && `cannot reach ${namesOf(run, servers)}`,
+  ];
+  const words = up ? facts.map(({ name, value }) => `${spaced(name)}\u00a0${value}`) : [];
+  if (clocks.value) words.unshift(`clock ${instant(wallNs)} (${offset(wallNs - moment.timeNs)})`);
+  return (
+    <>
+      <b>{run.nodes[node].name}</b> <span class="bad">{trouble.filter(Boolean).join(', ')}</span>{' '}
+      {words.join(' · ')}
+    </>
+  );
+}
+
+function State({ run, moment, width }: Props & { width: number }) {
+  const tables = logTables(run, moment, scope.value, Math.max(2, Math.floor((width - 124) / 54)));
+  const nodes = range(run.nodes.length).filter(
+    (node) => !run.nodes[node].client || moment.nodes[node].facts.length,
+  );
+  const chosen = selection.value?.run === run ? selection.value.message : -1;
+  return (
+    <>
+      {tables.map((table) => (
+        <Logs key={table.name} run={run} table={table} timeNs={moment.logsAtNs} />
+      ))}
+      {tables.length > 0 && (
+        <ul class="legend">
+          <li data-mark="committed">committed</li>
+          <li data-mark="failed">diverges</li>
+          {moment.logsAtNs !== moment.timeNs && (
+            <li>as last recorded, at {instant(moment.logsAtNs)}</li>
+          )}
+        </ul>
+      )}
+      <ShortList label="Facts" items={nodes} countMax={7}>
+        {(node) => <NodeFacts run={run} moment={moment} node={node} />}
+      </ShortList>
+      <ShortList label="Messages in flight" items={[...moment.inFlight].reverse()} countMax={4}>
+        {(message) => (
+          <Button
+            class="line"
+            aria-current={message === chosen}
+            onClick={() => selectMessage(run, message)}
+          >
+            <time>{instant(run.messages.sentNs[message])}</time>
+            {messageTitle(run, message)}
+          </Button>
+        )}
+      </ShortList>
+    </>
+  );
+}
+
+export function Inspector({ run }: { run: Run }) {
+  const [ref, width] = useWidth<HTMLElement>();
+  const { moment, error, current } = useMoment(run, timeNs.value);
+  return (
+    <section ref={ref} aria-label="State" aria-busy={!current}>
+      <h2>
+        State <span>at {instant(moment?.timeNs ?? timeNs.value)}</span>
+      </h2>
+      {error && <p class="bad">{error}</p>}
+      {moment && <State run={run} moment={moment} width={width} />}
+    </section>
+  );
+}

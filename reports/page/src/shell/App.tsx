@@ -1,0 +1,81 @@
+import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { Button, setter } from '../base/controls';
+import { count, duration, shorten } from '../base/format';
+import { messageOf } from '../base/hooks';
+import { runs } from '../state/runs';
+import { engine, open, type Problem, problem, progress, ready, stop } from '../state/session';
+import { StudyReport } from '../study/StudyView';
+import { Catalogue } from './Catalogue';
+import { Header } from './Header';
+import { RunPage } from './RunPage';
+
+const Details = ({ details }: Problem) =>
+  details.slice(0, 10).map((line) => <code key={line}>{shorten(line, 500)}</code>);
+
+/** A problem that leaves nothing else to show. */
+function Failure(props: Problem) {
+  return (
+    <div class="failure" role="alert">
+      <h1>{shorten(props.message, 300)}</h1>
+      <Details {...props} />
+      {ready.value && (
+        <p class="actions">
+          <Button onClick={() => open({ specs: [] })}>Go to the first page</Button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** Progress and problems, above a page that stays usable. */
+function Banner() {
+  if (progress.value) {
+    const { nowNs, events } = progress.value;
+    return (
+      <div key="progress" class="banner progress actions" aria-busy="true">
+        <p>Simulating… {events > 0 && `${duration(nowNs)}, ${count(events, 'event')}`}</p>
+        <Button onClick={stop}>Stop</Button>
+      </div>
+    );
+  }
+  if (!problem.value || !runs.value.length) return null;
+  return (
+    <div key="problem" class="banner actions" role="alert">
+      <p>
+        <b class="bad">{problem.value.message}</b>
+        <Details {...problem.value} />
+      </p>
+      <Button onClick={() => setter(problem)(null)}>Close</Button>
+    </div>
+  );
+}
+
+function Content() {
+  const first = runs.value.at(0);
+  const [error, recover] = useErrorBoundary((thrown) => console.error(thrown));
+  useEffect(() => {
+    document.title = first ? `${first.title} · Fallacy` : 'Fallacy';
+    return recover;
+  }, [first]);
+  if (error)
+    return <Failure message="The page cannot show this run." details={[messageOf(error)]} />;
+  if (first) return <RunPage first={first} />;
+  if (progress.value) return null;
+  if (problem.value) return <Failure {...problem.value} />;
+  if (!ready.value) return <div aria-busy="true" />;
+  return engine.studies.length ? (
+    engine.studies.map((study) => <StudyReport key={study} study={study} />)
+  ) : (
+    <Catalogue />
+  );
+}
+
+export const App = () => (
+  <>
+    <Header />
+    <Banner />
+    <main>
+      <Content />
+    </main>
+  </>
+);

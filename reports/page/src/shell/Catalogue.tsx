@@ -1,0 +1,115 @@
+// The playground's first page, and the menu of scenarios.
+import { useState } from 'preact/hooks';
+import { groupBy } from '../base/collections';
+import { Search } from '../base/controls';
+import { count, shorten, spaced } from '../base/format';
+import { clean } from '../engine';
+import type { CatalogueEntry, RunSpec } from '../engine/types';
+import { ShortList } from '../panels/ShortList';
+import { engine, open, report } from '../state/session';
+import { textMatcher } from '../words/search';
+
+/** A newcomer starts with these. The other folders follow by name. */
+const FIRST_FOLDERS = ['lessons', 'incidents', 'fallacies', 'raft', 'kafka'];
+const FILE_BYTES_MAX = 1 << 20;
+
+const folderOf = (entry: CatalogueEntry) => (entry.hasSteps ? 'lessons' : spaced(entry.folder));
+
+function folders(entries: CatalogueEntry[]) {
+  const rank = ([entry]: CatalogueEntry[]) =>
+    [...FIRST_FOLDERS, folderOf(entry)].indexOf(folderOf(entry));
+  return groupBy(entries, folderOf).sort((a, b) => rank(a) - rank(b));
+}
+
+export function ScenarioSelect(props: {
+  label: string;
+  prompt: string;
+  onChoose: (spec: RunSpec) => void;
+}) {
+  const entries = engine.catalogue.filter((entry) => entry.source !== 'none');
+  if (entries.length < 2) return null;
+  function choose({ currentTarget }: { currentTarget: HTMLSelectElement }) {
+    props.onChoose({ name: currentTarget.value, sets: [] });
+    currentTarget.value = '';
+  }
+  return (
+    <select aria-label={props.label} value="" onChange={choose}>
+      <option value="" hidden>
+        {props.prompt}
+      </option>
+      {folders(entries).map((folder) => (
+        <optgroup key={folder[0]} label={folderOf(folder[0])}>
+          {folder.map(({ name, title }) => (
+            <option key={name} value={name}>
+              {shorten(title, 100)}
+            </option>
+          ))}
+        </optgroup>
+      ))}
+    </select>
+  );
+}
+
+function Entry({ entry }: { entry: CatalogueEntry }) {
+  if (entry.source === 'none')
+    return (
+      <>
+        {entry.title}
+        <small>This scenario needs the command line.</small>
+      </>
+    );
+  return (
+    <a href={`#${new URLSearchParams({ run: entry.name })}`} onClick={() => scrollTo(0, 0)}>
+      {entry.title}
+      {!entry.hasSteps && <small>{shorten(entry.why, 130)}</small>}
+    </a>
+  );
+}
+
+async function openFile(file: File | undefined) {
+  if (!file) return;
+  if (file.size > FILE_BYTES_MAX || file.name.endsWith('.db')) {
+    return report('Expected a scenario of at most 1 MiB. For a recording, use fallacy report.');
+  }
+  open({ specs: [{ name: shorten(clean(file.name), 100), text: await file.text(), sets: [] }] });
+}
+
+export function Catalogue() {
+  const [query, setQuery] = useState('');
+  const matches = textMatcher(query);
+  const found = engine.catalogue.filter(({ name, title, why }) =>
+    matches(`${name} ${title} ${why}`),
+  );
+  return (
+    <div class="catalogue">
+      <h1>See a distributed system fail, find out why, and change one thing.</h1>
+      <p class="reason">
+        This file holds a deterministic simulator and {count(engine.catalogue.length, 'scenario')}.
+        It works offline, and the same seed gives the same run as on the command line.
+      </p>
+      <p class="row">
+        <Search label="Search the scenarios" value={query} onChange={setQuery} />
+        <label class="link">
+          Open a scenario file
+          <input
+            class="unseen"
+            type="file"
+            accept=".json"
+            onChange={(event) => openFile(event.currentTarget.files?.[0])}
+          />
+        </label>
+      </p>
+      {!found.length && <p>No scenario matches the search.</p>}
+      {folders(found).map((folder) => (
+        <ShortList
+          key={folderOf(folder[0])}
+          label={folderOf(folder[0])}
+          items={folder}
+          countMax={6}
+        >
+          {(entry) => <Entry entry={entry} />}
+        </ShortList>
+      ))}
+    </div>
+  );
+}

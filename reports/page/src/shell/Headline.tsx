@@ -1,0 +1,55 @@
+import { Fragment } from 'preact';
+import { useState } from 'preact/hooks';
+import { sum } from '../base/collections';
+import { Button } from '../base/controls';
+import { headline } from '../state/runs';
+import { phone } from '../state/screen';
+import { emphasis, type Sentence } from '../words/headline';
+
+/** In characters. Longer texts would push the diagram off the first screen. */
+const LARGE_TYPE_MAX = 130;
+const REASON_MAX = { desktop: 330, phone: 140 };
+
+export function Sentences({ sentences }: { sentences: Sentence[] }) {
+  const length = sum(sentences.map(({ premise = '', text }) => premise.length + text.length));
+  return (
+    <h1 class={length > LARGE_TYPE_MAX ? 'long' : ''} aria-live="polite">
+      {sentences.map(({ premise, text, bad }, i) => {
+        const [before, figure, after] = emphasis(text);
+        return (
+          <Fragment key={i}>
+            {i > 0 && ' '}
+            {premise}
+            {before}
+            <em class={bad ? 'bad' : ''}>{figure}</em>
+            {after}
+          </Fragment>
+        );
+      })}
+    </h1>
+  );
+}
+
+function Reason({ text }: { text: string }) {
+  const [whole, setWhole] = useState(false);
+  const lengthMax = REASON_MAX[phone.value ? 'phone' : 'desktop'];
+  if (whole || text.length <= lengthMax) return <p class="reason">{text}</p>;
+  return (
+    <p class="reason">
+      {text.slice(0, lengthMax - 10).replace(/ \S*$/, '')}…{' '}
+      <Button class="link" onClick={() => setWhole(true)}>
+        more
+      </Button>
+    </p>
+  );
+}
+
+export function Headline() {
+  const { sentences, reason } = headline.value;
+  return (
+    <>
+      <Sentences sentences={sentences} />
+      <Reason key={reason} text={reason} />
+    </>
+  );
+}

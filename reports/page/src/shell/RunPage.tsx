@@ -1,0 +1,148 @@
+// The page of one run or two, in the order of reading: outcome, diagram, causes, changes, charts.
+import { useLayoutEffect } from 'preact/hooks';
+import { unique } from '../base/collections';
+import { Button, Disclosure, setter } from '../base/controls';
+import { instant, list } from '../base/format';
+import { Likelihood } from '../charts/Likelihood';
+import { RunCharts } from '../charts/RunCharts';
+import { Controls } from '../diagram/Controls';
+import { Diagram } from '../diagram/Diagram';
+import { Scrubber } from '../diagram/Scrubber';
+import type { Run } from '../engine/types';
+import { goToStep, Lesson, Worksheet } from '../lesson/Lesson';
+import { History } from '../panels/History';
+import { Inspector } from '../panels/Inspector';
+import { LISTINGS, rowAt } from '../panels/listing';
+import { Measures, Verdicts } from '../panels/Results';
+import { embedded, lessonStep } from '../state/place';
+import { playing } from '../state/playback';
+import { headline, runs } from '../state/runs';
+import { concealed, focus, focusedRun, selection, timeNs } from '../state/view';
+import { Sweep } from '../study/Sweep';
+import { Editor } from '../whatif/Editor';
+import { MessageActions } from '../whatif/MessageActions';
+import { WhatIf } from '../whatif/WhatIf';
+import { changeWords } from '../words/premise';
+import { Footer } from './Footer';
+import { Headline } from './Headline';
+import { onKeyDown, SHORTCUTS } from './keyboard';
+
+/** The latest event at the selected time. A screen reader announces it. */
+function LatestEvent({ run }: { run: Run }) {
+  const events = LISTINGS.Events(run);
+  const row = rowAt(events, timeNs.value);
+  return (
+    <p class="latest" aria-live={playing.value ? 'off' : 'polite'}>
+      {row >= 0 && `${instant(events.timesNs[row], 1000)}: ${events.text(row)}`}
+    </p>
+  );
+}
+
+function Dock({ run }: { run: Run }) {
+  return (
+    <div class="dock">
+      {selection.value && !concealed.value && <MessageActions {...selection.value} />}
+      <Scrubber />
+      <Controls run={run} />
+    </div>
+  );
+}
+
+function Panels({ run }: { run: Run }) {
+  return (
+    <>
+      {runs.value.length > 1 && (
+        <nav class="tabs which" aria-label="Run to inspect">
+          {headline.value.runNames.map((name, i) => (
+            <Button key={i} aria-pressed={i === focus.value} onClick={() => setter(focus)(i)}>
+              {name}
+            </Button>
+          ))}
+        </nav>
+      )}
+      <div class="columns">
+        <Inspector run={run} />
+        <History run={run} />
+        <WhatIf run={run} />
+      </div>
+      {run.violation && <Likelihood key={run} run={run} />}
+      <RunCharts />
+    </>
+  );
+}
+
+function Appendix({ run }: { run: Run }) {
+  return (
+    <>
+      {run.live && <Sweep key={run} run={run} />}
+      <section class="about" aria-label="About this scenario">
+        <h2>About this scenario</h2>
+        <p>{run.lesson || run.why}</p>
+        {run.source && <p>Source: {run.source}</p>}
+        {run.steps.length > 0 && (
+          <p>
+            <Button class="link" onClick={() => goToStep(run, 1)}>
+              Start the lesson
+            </Button>
+          </p>
+        )}
+        <Disclosure title="Verdicts">
+          <Verdicts />
+        </Disclosure>
+        <Disclosure title="Measures">
+          <Measures />
+        </Disclosure>
+        {run.live && (
+          <Disclosure title="Edit the scenario">
+            <Editor key={run} run={run} />
+          </Disclosure>
+        )}
+        <Disclosure title="Keyboard">
+          {SHORTCUTS.map(({ keys, does }) => (
+            <p key={does}>
+              <b>{keys.join(', ')}</b> {does}
+            </p>
+          ))}
+        </Disclosure>
+      </section>
+    </>
+  );
+}
+
+function Notices({ first }: { first: Run }) {
+  const changes = first.spec.sets.map((set) => changeWords(first, set));
+  return (
+    <>
+      {changes.length > 0 && <p class="reason">The scenario was changed: {list(changes)}.</p>}
+      {unique(runs.value.flatMap((run) => run.notices)).map((notice) => (
+        <p key={notice} class="notice">
+          {notice}
+        </p>
+      ))}
+    </>
+  );
+}
+
+export function RunPage({ first }: { first: Run }) {
+  const run = focusedRun.value;
+  const step = lessonStep.value;
+  useLayoutEffect(() => {
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
+  }, []);
+  return (
+    <>
+      <div>
+        {step ? <Lesson run={first} step={step} /> : <Headline />}
+        <Notices first={first} />
+        <Diagram />
+        <Dock run={run} />
+      </div>
+      <LatestEvent run={run} />
+      {step && <Worksheet run={first} />}
+      {!concealed.value && <Panels run={run} />}
+      {!concealed.value && !embedded.value && <Appendix run={run} />}
+      <Footer run={run} />
+    </>
+  );
+}

@@ -1,0 +1,102 @@
+// Converts between the page's state and a `Place`, which a link carries.
+import { computed, signal } from '@preact/signals';
+import { contains, lengthNs } from '../base/span';
+import type { LessonStep, Run } from '../engine/types';
+import type { Place } from '../link/link';
+import { stopAnimation, unfold } from './playback';
+import { endNs, runs, scopes, specs, violated } from './runs';
+import {
+  chosenNode,
+  clocks,
+  curtainNs,
+  focus,
+  folds,
+  goTo,
+  query,
+  scope,
+  selection,
+  setView,
+  showAll,
+  showStory,
+  story,
+  timeNs,
+  view,
+} from './view';
+
+const HASH_DIGITS = 8;
+
+/** The step of the lesson, from 1; 0 outside a lesson. */
+export const stepNumber = signal(0);
+export const lessonStep = computed<LessonStep | undefined>(
+  () => runs.value[0]?.steps[stepNumber.value - 1],
+);
+/** The reader's choice in a step that asks for a prediction. */
+export const prediction = signal<number | null>(null);
+/** The page is inside another page, and leaves out what is not needed there. */
+export const embedded = signal(false);
+
+export const currentPlace = computed<Place>(() => ({
+  specs: specs.value,
+  timeNs: timeNs.value,
+  view: view.value,
+  story: violated.value ? story.value : undefined,
+  step: runs.value[0]?.steps.length ? stepNumber.value : undefined,
+  query: query.value,
+  scope: scope.value,
+  clocks: clocks.value,
+  embed: embedded.value,
+  hashes: runs.value.map((run) => run.result.hash.slice(0, HASH_DIGITS)),
+}));
+
+/** The violation, else the middle of the longest outage, else the first fault. */
+function interestingNs(run: Run): number {
+  const outage = [...run.outages].sort((a, b) => lengthNs(b) - lengthNs(a)).at(0);
+  if (run.violation) return run.violation.timeNs;
+  return outage ? outage.fromNs + lengthNs(outage) / 2 : (run.faults[0]?.fromNs ?? run.endNs / 2);
+}
+
+function chooseView(place: Place, step: LessonStep | undefined) {
+  const asStory = place.story ?? (runs.value.length === 1 && !step && !place.view);
+  if (asStory && violated.value && step?.kind !== 'predict') {
+    showStory();
+    if (place.view && place.view.fromNs < view.value.fromNs) showStory(Infinity);
+  } else if (place.view) setView(place.view);
+  else if (step?.forNs && step.kind !== 'predict')
+    setView({ fromNs: step.atNs ?? 0, untilNs: (step.atNs ?? 0) + step.forNs });
+  else showAll();
+}
+
+function chooseTime(place: Place, step: LessonStep | undefined) {
+  const [first, second] = runs.value;
+  const wantedNs = place.timeNs ?? step?.atNs ?? second?.violation?.timeNs ?? interestingNs(first);
+  if (!place.view) goTo(wantedNs);
+  else {
+    const keep = place.timeNs !== undefined || contains(view.value, wantedNs);
+    timeNs.value = Math.min(keep ? wantedNs : view.value.fromNs, endNs.value, curtainNs.value);
+  }
+}
+
+/** Shows the runs of a place. Call it within a batch. */
+export function enter(place: Place, opened: Run[]) {
+  stopAnimation();
+  if (opened[0]?.spec.name !== runs.value[0]?.spec.name) {
+    folds.value = new Map();
+    chosenNode.value = -1;
+  }
+  runs.value = opened;
+  focus.value = opened.length - 1;
+  selection.value = null;
+  prediction.value = null;
+  embedded.value = place.embed ?? false;
+  query.value = place.query ?? '';
+  clocks.value = place.clocks ?? false;
+  scope.value = scopes.value.find((name) => name === place.scope) ?? scopes.value[0] ?? '';
+  if (!opened.length) return;
+
+  stepNumber.value = Math.min(place.step ?? Number(opened.length === 1), opened[0].steps.length);
+  const step = lessonStep.value;
+  curtainNs.value = step?.kind === 'predict' ? (step.atNs ?? 0) : Infinity;
+  chooseView(place, step);
+  chooseTime(place, step);
+  if (step?.kind === 'run' && opened.length === 1) unfold(step.atNs ?? 0);
+}

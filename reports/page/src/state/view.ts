@@ -1,0 +1,90 @@
+// How the reader looks at the open runs: the moment, the view and the filters.
+import { batch, computed, signal } from '@preact/signals';
+import { around, clamp, confine, contains, lengthNs, MS, zoomed } from '../base/span';
+import type { Folds } from '../diagram/layout/lanes';
+import { storyView } from '../diagram/layout/story';
+import { stepTime } from '../engine';
+import type { Run, Span } from '../engine/types';
+import { differenceNs, endNs, runs } from './runs';
+
+export const STEP_UNITS = ['event', 'message', 'leadership'] as const;
+export type StepUnit = (typeof STEP_UNITS)[number];
+
+/** The causes that fit on one screen. */
+const STORY_CAUSES = 13;
+
+export const timeNs = signal(0);
+export const view = signal<Span>({ fromNs: 0, untilNs: MS });
+/** The story form, which has even time. */
+export const story = signal(false);
+/** A lesson hides everything after this time. */
+export const curtainNs = signal(Infinity);
+export const concealed = computed(() => curtainNs.value !== Infinity);
+
+/** Index into `runs`: the run that steps, lists and changes refer to. */
+export const focus = signal(0);
+export const focusedRun = computed(() => runs.value[focus.value]);
+export const selection = signal<{ run: Run; message: number } | null>(null);
+/** The node that a what-if acts on, or -1. */
+export const chosenNode = signal(-1);
+
+export const stepUnit = signal<StepUnit>('event');
+export const query = signal('');
+export const hiddenClasses = signal<number[]>([]);
+export const folds = signal<Folds>(new Map());
+export const scope = signal('');
+export const clocks = signal(false);
+
+/** Shows a span in true time. */
+export function setView(span: Span) {
+  batch(() => {
+    story.value = false;
+    view.value = confine(span, endNs.value);
+  });
+}
+
+export const showAll = () => setView({ fromNs: 0, untilNs: endNs.value });
+
+export function showStory(causeCount = STORY_CAUSES) {
+  batch(() => {
+    story.value = true;
+    view.value = storyView(
+      runs.value,
+      causeCount,
+      differenceNs.value === null ? [] : [differenceNs.value],
+    );
+  });
+}
+
+export function pan(byNs: number) {
+  setView({ fromNs: view.value.fromNs + byNs, untilNs: view.value.untilNs + byNs });
+}
+
+export function zoom(factor: number, anchorNs = timeNs.value) {
+  setView(zoomed(view.value, factor, clamp(anchorNs, view.value.fromNs, view.value.untilNs)));
+}
+
+/** Selects a time and moves the view to it, if necessary. */
+export function goTo(targetNs: number) {
+  batch(() => {
+    timeNs.value = Math.round(clamp(targetNs, 0, Math.min(endNs.value, curtainNs.value)));
+    if (contains(view.value, timeNs.value)) return;
+    if (story.value && contains(storyView(runs.value, Infinity), timeNs.value)) showStory(Infinity);
+    else setView(around(timeNs.value, lengthNs(view.value)));
+  });
+}
+
+export function stepBy(direction: 1 | -1, unit = stepUnit.value) {
+  goTo(stepTime(focusedRun.value, timeNs.value, unit, direction) ?? timeNs.value);
+}
+
+export function selectMessage(run: Run, message: number | undefined) {
+  batch(() => {
+    focus.value = runs.value.indexOf(run);
+    selection.value = message === undefined ? null : { run, message };
+  });
+}
+
+export function fold(groupName: string, folded: boolean | undefined) {
+  folds.value = new Map(folds.value).set(groupName, folded);
+}

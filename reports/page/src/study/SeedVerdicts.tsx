@@ -1,0 +1,81 @@
+// Verdicts over seeds: a strip for each check that failed, with a tall mark for each failing seed.
+import { Button } from '../base/controls';
+import { count, number, percent, spaced } from '../base/format';
+import { useWidth } from '../base/hooks';
+import { proportion } from '../base/statistics';
+import { Canvas } from '../diagram/Canvas';
+import type { Surface } from '../diagram/surface/surface';
+import type { Cell } from '../engine/types';
+import { isFailure } from '../panels/Results';
+
+const HEIGHT = 18;
+const SEED_LINKS_MAX = 6;
+
+interface Props {
+  cell: Cell;
+  onOpen: (seed: string) => void;
+}
+
+function Strip({ cell, label, failed, onOpen }: Props & { label: string; failed: boolean[] }) {
+  const [ref, width] = useWidth();
+  const pitch = width / failed.length;
+  const failing = cell.seeds.filter((_, i) => failed[i]);
+  const { low, high } = proportion(failing.length, failed.length);
+  function draw(surface: Surface) {
+    surface.box([0, HEIGHT - 4, width, 4], { fill: 'success' });
+    failed.forEach((bad, i) => {
+      if (bad) surface.box([i * pitch, 0, Math.max(1, pitch - 1), HEIGHT], { fill: 'failure' });
+    });
+  }
+  return (
+    <div ref={ref} class="strip">
+      <p class="row">
+        <span>
+          <b>{label}</b> failed in {number(failing.length)} of {count(failed.length, 'seed')} (95 %
+          interval: {percent(low)} to {percent(high)})
+        </span>
+        {failing.slice(0, SEED_LINKS_MAX).map((seed) => (
+          <Button key={seed} class="link" onClick={() => onOpen(seed)}>
+            seed {seed}
+          </Button>
+        ))}
+      </p>
+      <Canvas
+        role="img"
+        aria-label={`${label} by seed`}
+        width={width}
+        height={HEIGHT}
+        draw={draw}
+        onClick={({ offsetX }) => onOpen(cell.seeds[Math.floor(offsetX / pitch)])}
+      />
+    </div>
+  );
+}
+
+export function SeedVerdicts({ cell, onOpen }: Props) {
+  const checks = Object.entries(cell.verdicts);
+  const failing = checks.filter(([, verdicts]) => verdicts.some(isFailure));
+  const undecided = checks.filter(([, verdicts]) => verdicts.includes('unknown'));
+  return (
+    <>
+      {failing.map(([name, verdicts]) => (
+        <Strip
+          key={name}
+          cell={cell}
+          label={spaced(name)}
+          failed={verdicts.map(isFailure)}
+          onOpen={onOpen}
+        />
+      ))}
+      {!failing.length && (
+        <Strip
+          cell={cell}
+          label="The expectations"
+          failed={cell.met.map((met) => !met)}
+          onOpen={onOpen}
+        />
+      )}
+      {undecided.length > 0 && <p>Some seeds left {count(undecided.length, 'check')} undecided.</p>}
+    </>
+  );
+}

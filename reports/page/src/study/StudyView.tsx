@@ -1,0 +1,175 @@
+// A sweep or a lab: cells with intervals, distributions, and verdicts over seeds.
+import { useMemo, useState } from 'preact/hooks';
+import { Button, Select } from '../base/controls';
+import { count, number } from '../base/format';
+import { Chart } from '../charts/Chart';
+import type { Cell, RunSpec, Study } from '../engine/types';
+import { withSets } from '../link/link';
+import { isFailure } from '../panels/Results';
+import { Sentences } from '../shell/Headline';
+import { open } from '../state/session';
+import { measureWords } from '../words/descriptions';
+import { cellName, distributionPlot, meanOf, measuresOf, valuesOf } from './cells';
+import { SeedVerdicts } from './SeedVerdicts';
+
+interface Props {
+  spec: RunSpec;
+  /** Each has at least one seed. */
+  cells: Cell[];
+}
+
+const openSeed = (spec: RunSpec, cell: Cell, seed: string) =>
+  open({ specs: [{ ...withSets(spec, cell.sets), seed }], step: 0 });
+
+function Extreme({
+  spec,
+  cell,
+  measure,
+  sign,
+}: {
+  spec: RunSpec;
+  cell: Cell;
+  measure: string;
+  sign: 1 | -1;
+}) {
+  const values = valuesOf(cell, measure);
+  const row = values.reduce((best, value, i) => (sign * value > sign * values[best] ? i : best), 0);
+  return (
+    <Button
+      class="link"
+      title={`Open seed ${cell.seeds[row]}`}
+      onClick={() => openSeed(spec, cell, cell.seeds[row])}
+    >
+      {measureWords(measure).format(values[row])}
+    </Button>
+  );
+}
+
+function Intervals({ spec, cells, measure }: Props & { measure: string }) {
+  const { format } = measureWords(measure);
+  const means = cells.map((cell) => meanOf(cell, measure));
+  const most = Math.max(...means.map((each) => each.high)) || 1;
+  const share = (value: number) => `${(100 * value) / most}%`;
+  return (
+    <table class="results intervals" aria-label="Cells">
+      <thead>
+        <tr>
+          <td />
+          <th colSpan={2}>mean, with its 95 % interval</th>
+          <th>lowest</th>
+          <th>highest</th>
+        </tr>
+      </thead>
+      <tbody>
+        {cells.map((cell, i) => {
+          const { value, low, high } = means[i];
+          return (
+            <tr key={cell}>
+              <th scope="row">
+                {cellName(cell)}
+                <small>{count(cell.seeds.length, 'seed')}</small>
+              </th>
+              <td>
+                <b>{format(value)}</b>
+                {cell.seeds.length > 1 && (
+                  <small>
+                    {format(low)} to {format(high)}
+                  </small>
+                )}
+              </td>
+              <td class="interval">
+                <div>
+                  <i style={{ left: share(low), width: share(high - low) }} />
+                  <b style={{ left: share(value) }} />
+                </div>
+              </td>
+              <td>
+                <Extreme spec={spec} cell={cell} measure={measure} sign={-1} />
+              </td>
+              <td>
+                <Extreme spec={spec} cell={cell} measure={measure} sign={1} />
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
+
+export function StudyView({ spec, cells }: Props) {
+  const measures = useMemo(() => measuresOf(cells), [cells]);
+  const [chosen, choose] = useState<string>();
+  const measure = chosen ?? measures[0];
+  const plot = useMemo(() => (measure ? distributionPlot(cells, measure) : null), [cells, measure]);
+  return (
+    <div class="study">
+      {cells
+        .filter((cell) => cell.met.length)
+        .map((cell) => (
+          <div key={cell}>
+            <h3>
+              Verdicts <span>{cellName(cell)}</span>
+            </h3>
+            <SeedVerdicts cell={cell} onOpen={(seed) => openSeed(spec, cell, seed)} />
+          </div>
+        ))}
+      {plot && (
+        <>
+          <h3 class="row">
+            Measure{' '}
+            <Select
+              label="Measure"
+              value={measure}
+              options={measures}
+              words={(name) => measureWords(name).label}
+              onChange={choose}
+            />
+          </h3>
+          <Intervals spec={spec} cells={cells} measure={measure} />
+          <Chart plot={plot} />
+        </>
+      )}
+    </div>
+  );
+}
+
+function outcome(cells: Cell[]) {
+  if (!cells.length) return { text: 'No run has finished.', bad: false };
+  const [measure] = measuresOf(cells);
+  if (measure && (cells.length > 1 || !cells[0].met.length)) {
+    const { label, format } = measureWords(measure);
+    const means = cells.map((cell) => meanOf(cell, measure).value);
+    return {
+      text: `Over ${count(cells.length, 'configuration')}, the mean ${label} ranges from ${format(Math.min(...means))} to ${format(Math.max(...means))}.`,
+      bad: false,
+    };
+  }
+  const [{ seeds, verdicts }] = cells;
+  const failing = seeds.filter((_, i) =>
+    Object.values(verdicts).some((bySeed) => isFailure(bySeed[i])),
+  ).length;
+  return {
+    text: `A check failed in ${number(failing)} of ${count(seeds.length, 'seed')}.`,
+    bad: failing > 0,
+  };
+}
+
+/** A study that the command line has recorded. */
+export function StudyReport({ study }: { study: Study }) {
+  const cells = study.cells.filter((cell) => cell.seeds.length);
+  return (
+    <article>
+      <Sentences sentences={[outcome(cells)]} />
+      <p class="reason">
+        <b>{study.title}</b> {study.why}
+      </p>
+      {study.notices.map((notice) => (
+        <p key={notice} class="notice">
+          {notice}
+        </p>
+      ))}
+      <StudyView spec={study.spec} cells={cells} />
+    </article>
+  );
+}

@@ -1,0 +1,86 @@
+// The figures that summarise a run, the most serious first. Captions show three of them, and the
+// headline of a comparison names the first that differs.
+import { count, dollars, duration, number, percent } from '../base/format';
+import type { RunData } from '../engine/types';
+
+type Measures = RunData['result']['measures'];
+
+export interface Figure {
+  value(measures: Measures): number | undefined;
+  format(value: number): string;
+  label: string;
+  clause(value: number): string;
+  /** Any value above 0 is a failure. */
+  bad?: boolean;
+}
+
+const were = (n: number, noun: string) =>
+  n ? `${count(n, noun)} ${n === 1 ? 'was' : 'were'}` : `no ${noun} was`;
+
+export const FIGURES: Figure[] = [
+  {
+    value: (m) => m.acked_lost,
+    format: number,
+    label: 'acknowledged and lost',
+    clause: (n) => `${were(n, 'acknowledged write')} lost`,
+    bad: true,
+  },
+  {
+    value: (m) => m.stale_reads,
+    format: number,
+    label: 'stale',
+    clause: (n) => `${were(n, 'read')} stale`,
+    bad: true,
+  },
+  {
+    // A compare-and-set that finds another value has been served.
+    value: (m) => (m.operations_failed - m.cas_mismatches + m.operations_info) / m.operations,
+    format: percent,
+    label: 'failed or in doubt',
+    clause: (share) =>
+      `${share ? `${percent(share)} of requests` : 'no request'} failed or timed out`,
+    bad: true,
+  },
+  {
+    value: (m) => m.write_outage_max_ns,
+    format: duration,
+    label: 'longest write outage',
+    clause: (ns) => (ns ? `writes stalled for up to ${duration(ns)}` : 'writes never stalled'),
+  },
+  {
+    value: (m) => m.leader_changes,
+    format: number,
+    label: 'elections won',
+    clause: (n) => `${were(n, 'leader')} elected`,
+  },
+  {
+    value: (m) => m.acked,
+    format: number,
+    label: 'acknowledged',
+    clause: (n) => `${were(n, 'write')} acknowledged`,
+  },
+  {
+    value: (m) => m.latency_p50_ns,
+    format: duration,
+    label: 'median latency',
+    clause: (ns) => (ns ? `the median request took ${duration(ns)}` : 'no request succeeded'),
+  },
+  {
+    value: (m) => m.cost_nano_dollars,
+    format: dollars,
+    label: 'for traffic',
+    clause: (cost) => `the traffic cost ${dollars(cost)}`,
+  },
+  {
+    value: (m) => m.messages_sent,
+    format: number,
+    label: 'messages',
+    clause: (n) => `${were(n, 'message')} sent`,
+  },
+];
+
+export const valueIn = (run: RunData, figure: Figure) => figure.value(run.result.measures) || 0;
+
+/** The same figures for all runs, so that their captions can be compared. */
+export const captionFigures = (runs: RunData[]) =>
+  FIGURES.filter((figure) => runs.some((run) => valueIn(run, figure) > 0)).slice(0, 3);

@@ -1,0 +1,117 @@
+// The sentence that tells the outcome, the line below it, and the names of the runs.
+import { count, duration, instant, sentence, spaced } from '../base/format';
+import { firstDifference } from '../engine';
+import type { Run, RunData } from '../engine/types';
+import { FIGURES, valueIn } from './figures';
+import { premiseOf, scenarioOf } from './premise';
+
+export interface Headline {
+  /** One for each run, or one for both. */
+  sentences: Sentence[];
+  reason: string;
+  runNames: string[];
+}
+
+export interface Sentence {
+  /** Precedes the text, without emphasis. */
+  premise?: string;
+  text: string;
+  /** Its figure is a failure. */
+  bad: boolean;
+}
+
+const failed = (run: RunData) =>
+  run.violation !== null ||
+  run.outages.length > 0 ||
+  FIGURES.some((figure) => figure.bad && valueIn(run, figure) > 0);
+
+const answerOf = (run: RunData) => (scenarioOf(run).answer ? run.headline[0] : undefined);
+
+function outcome(run: RunData): string {
+  if (!run.result.hash && !run.violation)
+    return `This run is unfinished: it ends at ${instant(run.endNs)}.`;
+  const held = run.result.checks.filter((check) => check.verdict === 'holds');
+  const fallback = `${held.length} of ${count(run.result.checks.length, 'check')} held`;
+  return sentence(answerOf(run) ?? (run.violation?.detail || run.headline[0] || fallback));
+}
+
+function verdictContrast({ violation: a }: RunData, { violation: b }: RunData): string | null {
+  if (!b) return a && 'no check is violated';
+  if (a?.check !== b.check) return `${spaced(b.check)} is violated at ${instant(b.timeNs)}`;
+  const laterNs = b.timeNs - a.timeNs;
+  return laterNs
+    ? `the violation occurs ${duration(Math.abs(laterNs))} ${laterNs > 0 ? 'later' : 'earlier'}`
+    : null;
+}
+
+/** The first figure that differs by a factor of two, else by a tenth, else visibly. */
+function differingFigure(a: RunData, b: RunData) {
+  return [0.5, 0.9, 1]
+    .flatMap((ratioMax) =>
+      FIGURES.filter((figure) => {
+        const [x, y] = [valueIn(a, figure), valueIn(b, figure)];
+        return figure.format(x) !== figure.format(y) && Math.min(x, y) <= ratioMax * Math.max(x, y);
+      }),
+    )
+    .at(0);
+}
+
+function contrast(a: RunData, b: RunData, premise: string): Sentence[] {
+  const one = (text: string, bad: boolean) => [{ premise, text: `${text}.`, bad }];
+  const both = ([first, second]: string[], bad: boolean[]) => [
+    { text: sentence(first), bad: bad[0] },
+    ...one(second.replace(/^[A-Z](?=[a-z]* )/, (c) => c.toLowerCase()).replace(/\.$/, ''), bad[1]),
+  ];
+  if (!a.result.hash || !b.result.hash)
+    return [{ text: 'An unfinished run has no outcome to compare.', bad: false }];
+  if (a.result.hash === b.result.hash) return one('nothing changes', false);
+  const [x, y] = [a, b].map(answerOf);
+  if (x && y && x !== y) return both([x, y], [a, b].map(failed));
+  const verdict = verdictContrast(a, b);
+  if (verdict) return one(verdict, b.violation !== null);
+  if (b.violation) return one('the violation still occurs at the same time', true);
+  const figure = differingFigure(a, b);
+  if (!figure) return one('the outcome is the same', false);
+  const values = [valueIn(a, figure), valueIn(b, figure)];
+  return both(
+    values.map(figure.clause),
+    values.map((value) => value > 0 && figure.bad === true),
+  );
+}
+
+export function headlineOf([a, b]: Run[]): Headline {
+  if (!b)
+    return {
+      sentences: [{ text: outcome(a), bad: failed(a) }],
+      reason: a.why,
+      runNames: [a.title],
+    };
+  const premise = premiseOf(a, b);
+  const differenceNs = firstDifference(a, b);
+  const shared =
+    differenceNs === null
+      ? 'Both runs have the same events.'
+      : `Both runs are the same until ${instant(differenceNs)}.`;
+  return {
+    sentences: contrast(a, b, `${premise ?? 'In the second run'}, `),
+    reason: a.title === b.title ? `${shared} In the original: ${outcome(a)}` : a.why,
+    runNames: premise ? ['Original run', premise] : [a.title, b.title],
+  };
+}
+
+const NUMBER = '(?<![\\w.-])\\$?\\d+(?:[.,]\\d+)*';
+
+/** What to colour in a sentence, in order of preference. */
+const EMPHASES = [
+  `${NUMBER} of ${NUMBER}(?: acknowledged)?(?: [a-z]+s\\b)?`,
+  `(?<!at |from |to )${NUMBER}\\s(?:%|(?:[nµum]?s|min)\\b)(?: later| earlier| of requests)?`,
+  `(?<!term |entry |index |key |offset |partition |at )${NUMBER}(?: acknowledged| stale)? [a-z]{3,}s\\b`,
+  '^no \\w+|violated|still occurs',
+].map((pattern) => new RegExp(pattern));
+
+/** Splits a sentence at its main figure. */
+export function emphasis(text: string): [before: string, figure: string, after: string] {
+  const match = EMPHASES.map((pattern) => pattern.exec(text)).find(Boolean);
+  if (!match) return [text, '', ''];
+  return [text.slice(0, match.index), match[0], text.slice(match.index + match[0].length)];
+}
