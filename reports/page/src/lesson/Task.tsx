@@ -1,5 +1,5 @@
 // A task that checks itself. The reader's attempt is the second run.
-import { Button, CopyButton, Field, Select } from '../base/controls';
+import { Button, CopyButton,  Select } from '../base/controls';
 import { count, sentence } from '../base/format';
 import { useAsync } from '../base/hooks';
 import type { LessonStep, Run } from '../engine/types';
@@ -24,15 +24,7 @@ function Knob({
   return (
     <p class="row">
       {label}
-      {values.length ? (
-        <Select
-          {...control}
-          options={['', ...values]}
-          words={(text) => text.replaceAll('"', '') || 'unchanged'}
-        />
-      ) : (
-        <Field {...control} />
-      )}
+      <Select {...control} options={['', ...values]} words={(text) => text || 'unchanged'} />
     </p>
   );
 }

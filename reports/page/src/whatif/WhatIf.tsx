@@ -1,11 +1,33 @@
 import { Button } from '../base/controls';
-import type { Run } from '../engine/types';
+import { ScenarioSelect } from '../shell/Catalogue';
+import type { Run, RunSpec } from '../engine/types';
 import { lessonStep } from '../state/place';
 import { runs, specs } from '../state/runs';
-import { rerun } from '../state/session';
+import { engine, open, rerun } from '../state/session';
 import { changesOf, undo } from './changes';
 import { FaultActions } from './FaultActions';
 import { Settings } from './Settings';
+
+/** A twin is named in the scenario's text, or its file begins with the same number: "K08_". */
+function twinsOf({ spec, lesson, why }: Run) {
+  const prefix = /^\w+\/[A-Z]?\d+_/.exec(spec.name)?.[0];
+  const isTwin = (name: string) => (prefix && name.startsWith(prefix)) || (lesson + why).includes(`${name.split('/').at(-1)}.json`);
+  return engine.catalogue.filter(({ name, source }) => name !== spec.name && source !== 'none' && isTwin(name));
+}
+
+function Comparisons({ run }: { run: Run }) {
+  const compare = (other: RunSpec) => open({ specs: [run.spec, other] });
+  if (engine.catalogue.length < 2) return null;
+  return (
+    <>
+      <h3>Compare with</h3>
+      {twinsOf(run).map(({ name, title }) => (
+        <p key={name}><Button class="link" onClick={() => compare({ name, sets: [] })}>{title}</Button></p>
+      ))}
+      <ScenarioSelect label="Scenario to compare with" prompt="another scenario" onChoose={compare} />
+    </>
+  );
+}
 
 export function WhatIf({ run }: { run: Run }) {
   const second = runs.value.at(1);
@@ -41,6 +63,6 @@ export function WhatIf({ run }: { run: Run }) {
           give both to <code>fallacy report --compare</code>.
         </p>
       )}
-    </section>
+    <Comparisons run={runs.value[0]} /></section>
   );
 }

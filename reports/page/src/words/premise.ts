@@ -1,6 +1,7 @@
 // How the second run of a comparison differs from the first: "With pre_vote on". The words are
 // derived from the runs, so a link cannot claim a change that it does not make.
 import { unique } from '../base/collections';
+import { SECOND } from '../base/span';
 import { duration, instant, list, shorten, spaced } from '../base/format';
 import { clean } from '../engine';
 import type { Run, RunData } from '../engine/types';
@@ -10,7 +11,7 @@ import { messageTitle } from './descriptions';
 type Fields = Record<string, unknown>;
 
 const exact = (value: unknown, format: (ns: number) => string) =>
-  String(value).replace(/^(\d+)ns$/, (_, ns) => format(Number(ns)));
+  String(value).replace(/^([\d.]+)s$/, (_, seconds) => format(Number(seconds) * SECOND));
 
 const NODE_FAULTS = {
   crash: 'crashed',

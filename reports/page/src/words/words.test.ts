@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { sampleMessages, sampleRun } from '../../tests/sample-run';
+import { MS } from '../base/span';
+import type { Run, Violation } from '../engine/types';
+import { emphasis, headlineOf } from './headline';
+import { changeWords, premiseOf } from './premise';
+import { textMatcher } from './search';
+
+const plain = (text: string) => text.replaceAll('\u00a0', ' ');
+const headline = (...runs: Run[]) => plain(headlineOf(runs).sentences.map(({ premise = '', text }) => premise + text).join(' '));
+const spec = { name: 'sample', sets: ['nodes[0].config.pre_vote=true'] };
+const violation = (timeNs: number): Violation => ({ check: 'election_safety', summary: '', detail: 'n1 and n2 lead term 2', timeNs, node: 0, causes: [] });
+
+test('a comparison names the verdict before any figure', () => {
+  const original = sampleRun({ violation: violation(MS) }, { leader_changes: 9 });
+  expect(headline(original, sampleRun({ spec }))).toBe('With pre_vote on, no check is violated.');
+  expect(headline(original, sampleRun({ spec, violation: violation(201 * MS) }))).toBe('With pre_vote on, the violation occurs 200 ms later.');
+});
+
+test('a comparison prefers a large difference to a small one', () => {
+  const a = sampleRun({}, { write_outage_max_ns: 100, leader_changes: 107 });
+  const b = sampleRun({ spec }, { write_outage_max_ns: 101, leader_changes: 1 });
+  expect(headline(a, b)).toBe('107 leaders were elected. With pre_vote on, 1 leader was elected.');
+});
+
+test('an unfinished run claims no outcome', () => {
+  const unfinished = sampleRun({ result: { ...sampleRun().result, hash: '' } });
+  expect(headline(unfinished)).toContain('unfinished');
+  expect(headline(sampleRun({ violation: violation(MS) }), unfinished)).toContain('unfinished');
+});
+
+test('two scenario files are compared setting by setting', () => {
+  const file = (name: string, config: object) => sampleRun({ spec: { name, sets: [] }, scenario: JSON.stringify({ title: name, nodes: [{ config }] }) });
+  expect(premiseOf(file('a', {}), file('b', { pre_vote: true, check_quorum: true }))).toBe('With pre_vote and check_quorum on');
+});
+
+test.each([
+  ['faults[2]={"at":"1.500000001s","crash":"n1","for":"0.1s"}', 'n1 crashed at 1.500 s for 100 ms'],
+  ['faults[0]={"at":"2s","partition":["n1","n2"]}', 'n1 cut from n2 at 2.000 s'],
+  ['fates[0]={"from":"n1","to":"n2","ordinal":2,"drop":true}', 'one append entries from n1 to n2 lost'],
+  ['nodes[0].bugs=[]', 'no planted bug'],
+  ['faults[0]=null', 'other faults'],
+])('the change %s has words', (set, words) => {
+  expect(plain(changeWords(sampleRun({ messages: sampleMessages(3) }), set))).toBe(words);
+});
+
+test.each([
+  ['n2 committed entry 1 (term 2), which is on 1 of 3 disks (n2).', '1 of 3 disks'],
+  ['No write was acknowledged for 803.70 ms, from 1.974 s to 2.587 s.', '803.70 ms'],
+  ['12 orders were confirmed and are gone.', '12 orders'],
+  ['n12 leads, and entry 5 differs.', ''],
+])('"%s" emphasises its figure, not a name or a time', (text, figure) => {
+  expect(emphasis(text)[1]).toBe(figure);
+});
+
+test('a search for n1 does not find n12', () => {
+  expect(['n1: request_vote', 'n12: request_vote'].map(textMatcher('VOTE n1'))).toEqual([true, false]);
+});
