@@ -23,7 +23,17 @@ export function sampleMessages(count: number): Messages {
 
 /** A successful read that takes 1 ms. */
 export const sampleRead = (invokeNs: number, changes: Partial<Operation> = {}) =>
-  ({ client: 0, dueNs: invokeNs, invokeNs, endNs: invokeNs + MS, outcome: 'ok', name: 'read', text: 'read k1', reads: true, ...changes }) as Operation;
+  ({
+    client: 0,
+    dueNs: invokeNs,
+    invokeNs,
+    endNs: invokeNs + MS,
+    outcome: 'ok',
+    name: 'read',
+    text: 'read k1',
+    reads: true,
+    ...changes,
+  }) as Operation;
 
 /** Servers in the zones a and b in turn. */
 export const sampleNodes = (count: number) =>
@@ -44,7 +54,14 @@ export function sampleRun(changes: Partial<Run> = {}, measures: Record<string, n
     messageNames: ['append_entries'],
     messages: sampleMessages(0),
     events: { count: 0 },
-    headline: [], roles: [], faults: [], outages: [], operations: [], clocks: [], cost: [], cuts: [],
+    headline: [],
+    roles: [],
+    faults: [],
+    outages: [],
+    operations: [],
+    clocks: [],
+    cost: [],
+    cuts: [],
     ...changes,
   } as Run;
 }

@@ -12,18 +12,32 @@ test('a run without operations, clock errors and prices has no charts', () => {
 });
 
 test('an outage has no throughput, no availability and no latency', () => {
-  const operations = range(100).map((i) => sampleRead(i * 10 * MS, i < 50 ? { stale: i === 0 } : { outcome: 'info' }));
-  const ends = runPlots([sampleRun({ operations })], whole).map(({ series: [{ ys }] }) => [ys[0], ys.at(-1)]);
-  expect(ends).toEqual([[100, 0], [1, 0], [MS, null], [0.2, null]]);
+  const operations = range(100).map((i) =>
+    sampleRead(i * 10 * MS, i < 50 ? { stale: i === 0 } : { outcome: 'info' }),
+  );
+  const ends = runPlots([sampleRun({ operations })], whole).map(({ series: [{ ys }] }) => [
+    ys[0],
+    ys.at(-1),
+  ]);
+  expect(ends).toEqual([
+    [100, 0],
+    [1, 0],
+    [MS, null],
+    [0.2, null],
+  ]);
 });
 
 test('a lab has a cell for each combination', () => {
-  expect(cellsOf({ a: [1, 2], b: ['x'] }).map((cell) => cell.sets)).toEqual([['a=1', 'b="x"'], ['a=2', 'b="x"']]);
+  expect(cellsOf({ a: [1, 2], b: ['x'] }).map((cell) => cell.sets)).toEqual([
+    ['a=1', 'b="x"'],
+    ['a=2', 'b="x"'],
+  ]);
 });
 
 test('a distribution counts the seeds up to each value, and omits those that measured none', () => {
   const [cell] = cellsOf({});
-  for (const crashes of [3, 1, null, 1, 7]) addResult(cell, sampleRun({}, crashes ? { crashes } : {}).result);
+  for (const crashes of [3, 1, null, 1, 7])
+    addResult(cell, sampleRun({}, crashes ? { crashes } : {}).result);
   expect(distributionPlot([cell], 'crashes').series[0].ys).toEqual([0, 0.5, 0.75, 1, 1]);
   expect(meanOf(cell, 'crashes').value).toBe(3);
 });

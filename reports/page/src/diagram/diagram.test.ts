@@ -16,20 +16,46 @@ const whole = { fromNs: 0, untilNs: SECOND };
 const leader = (node: number): RoleSpan => ({ ...whole, node, role: 'leader', term: 1, scope: '' });
 
 function sceneOf(run: Run, changes: Partial<Scene> = {}, view = whole): Scene {
-  const [frame] = layOut({ runs: [run], view, momentsNs: null, folds: new Map(), phone: false, width: 1000, height: 400 });
+  const [frame] = layOut({
+    runs: [run],
+    view,
+    momentsNs: null,
+    folds: new Map(),
+    phone: false,
+    width: 1000,
+    height: 400,
+  });
   const filters = { hiddenClasses: [], query: '', scope: '', clocks: false };
-  return { ...frame, ...filters, timeNs: 0, curtainNs: Infinity, differenceNs: null, selected: -1, ...changes };
+  return {
+    ...frame,
+    ...filters,
+    timeNs: 0,
+    curtainNs: Infinity,
+    differenceNs: null,
+    selected: -1,
+    ...changes,
+  };
 }
 
 const marksOf = (scene: Scene) => [...drawScene(new SvgSurface(LIGHT), scene)];
 const labelsOf = (run: Run, folds = new Map()) => lanesOf(run, folds, 16).map((lane) => lane.label);
 
 test('true time has round ticks', () => {
-  expect(trueScale(whole, 0, 300).ticks(100).map((tick) => tick.timeNs)).toEqual([0, 500 * MS, SECOND]);
+  expect(
+    trueScale(whole, 0, 300)
+      .ticks(100)
+      .map((tick) => tick.timeNs),
+  ).toEqual([0, 500 * MS, SECOND]);
 });
 
 test('even time leaves room for the text of steps that are a nanosecond apart', () => {
-  const scale = evenScale(whole, 0, 100, [], [MS, MS + 1].map((timeNs) => ({ timeNs, size: 80 })));
+  const scale = evenScale(
+    whole,
+    0,
+    100,
+    [],
+    [MS, MS + 1].map((timeNs) => ({ timeNs, size: 80 })),
+  );
   expect(scale.pixel(MS + 1) - scale.pixel(MS)).toBeGreaterThanOrEqual(80);
   expect(scale.time(scale.pixel(400 * MS))).toBeCloseTo(400 * MS, 0);
 });
@@ -48,12 +74,17 @@ test('messages appear when the reader zooms in', () => {
   const run = sampleRun({ messages: sampleMessages(10_000) });
   expect(arrowsOf(sceneOf(run))).toEqual({ arrows: [], omitted: true });
   // 100 are sent within the view, and 10 more arrive in it.
-  expect(arrowsOf(sceneOf(run, {}, { fromNs: 10 * MS, untilNs: 20 * MS })).arrows).toHaveLength(110);
+  expect(arrowsOf(sceneOf(run, {}, { fromNs: 10 * MS, untilNs: 20 * MS })).arrows).toHaveLength(
+    110,
+  );
 });
 
 test('filters and the search hide messages', () => {
-  const shown = (changes: Partial<Scene>) => arrowsOf(sceneOf(sampleRun({ messages: sampleMessages(5) }), changes)).arrows.length;
-  expect([{ query: 'Append n2' }, { query: 'n3' }, { hiddenClasses: [MessageClass.data] }].map(shown)).toEqual([5, 0, 0]);
+  const shown = (changes: Partial<Scene>) =>
+    arrowsOf(sceneOf(sampleRun({ messages: sampleMessages(5) }), changes)).arrows.length;
+  expect(
+    [{ query: 'Append n2' }, { query: 'n3' }, { hiddenClasses: [MessageClass.data] }].map(shown),
+  ).toEqual([5, 0, 0]);
 });
 
 test('a message that was held back is a stub, and the pointer finds it', () => {
@@ -72,7 +103,10 @@ test('the legend does not reveal the outcome of a read that ends behind the curt
 
 test('only the chosen partition shows its leader', () => {
   const run = sampleRun({ roles: [{ ...leader(0), scope: 'orders-1' }] });
-  expect(['orders-0', 'orders-1'].map((scope) => marksOf(sceneOf(run, { scope })))).toEqual([[], ['leader']]);
+  expect(['orders-0', 'orders-1'].map((scope) => marksOf(sceneOf(run, { scope })))).toEqual([
+    [],
+    ['leader'],
+  ]);
 });
 
 test('a name cannot add markup to an exported picture', () => {

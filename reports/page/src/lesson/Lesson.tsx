@@ -83,7 +83,9 @@ const Watch = ({ step }: StepProps) => <p class="reason">{step.because}</p>;
 
 const BODIES = { predict: Predict, run: Watch, see: Watch, change: Change, task: Task };
 
-export const goToStep = (run: Run, step: number) => open({ specs: [run.spec], step });
+/** A lesson is written for the unchanged scenario. Step 0 leaves the lesson. */
+export const goToStep = ({ spec: { name, text } }: Run, step: number) =>
+  open({ specs: [{ name, text, sets: [] }], step });
 
 export function Lesson({ run, step }: StepProps) {
   const Body = BODIES[step.kind];

@@ -1,5 +1,5 @@
 // A task that checks itself. The reader's attempt is the second run.
-import { Button, CopyButton,  Select } from '../base/controls';
+import { Button, CopyButton, Select } from '../base/controls';
 import { count, sentence } from '../base/format';
 import { useAsync } from '../base/hooks';
 import type { LessonStep, Run } from '../engine/types';

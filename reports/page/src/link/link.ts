@@ -12,7 +12,7 @@ export interface Place {
   timeNs?: number;
   view?: Span;
   story?: boolean;
-  /** The step of the lesson, from 1; 0 shows the run without its lesson. */
+  /** The step of the lesson, from 1. */
   step?: number;
   query?: string;
   scope?: string;

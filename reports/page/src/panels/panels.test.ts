@@ -5,8 +5,17 @@ import { chooseIndices } from './log-table';
 
 test('a narrow table of logs shows the first divergence and the end of each log', () => {
   const log = (last: number, divergence: number) => ({
-    node: 0, scope: '', first: 0, last, commit: 0,
-    entries: range(last + 1).map((index) => ({ index, term: 1, text: '', diverges: index >= divergence })),
+    node: 0,
+    scope: '',
+    first: 0,
+    last,
+    commit: 0,
+    entries: range(last + 1).map((index) => ({
+      index,
+      term: 1,
+      text: '',
+      diverges: index >= divergence,
+    })),
   });
   expect(chooseIndices([log(90, Infinity), log(40, 7)], 5)).toEqual([6, 7, 40, 89, 90]);
 });

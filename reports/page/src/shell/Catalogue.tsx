@@ -10,10 +10,10 @@ import { engine, open, report } from '../state/session';
 import { textMatcher } from '../words/search';
 
 /** A newcomer starts with these. The other folders follow by name. */
-const FIRST_FOLDERS = ['lessons', 'incidents', 'fallacies', 'raft', 'kafka'];
+const FIRST_FOLDERS = ['incidents', 'fallacies', 'raft', 'kafka'];
 const FILE_BYTES_MAX = 1 << 20;
 
-const folderOf = (entry: CatalogueEntry) => (entry.hasSteps ? 'lessons' : spaced(entry.folder));
+const folderOf = (entry: CatalogueEntry) => spaced(entry.folder);
 
 function folders(entries: CatalogueEntry[]) {
   const rank = ([entry]: CatalogueEntry[]) =>
@@ -50,7 +50,7 @@ export function ScenarioSelect(props: {
   );
 }
 
-function Entry({ entry }: { entry: CatalogueEntry }) {
+function Entry({ entry, lesson }: { entry: CatalogueEntry; lesson?: boolean }) {
   if (entry.source === 'none')
     return (
       <>
@@ -59,9 +59,12 @@ function Entry({ entry }: { entry: CatalogueEntry }) {
       </>
     );
   return (
-    <a href={`#${new URLSearchParams({ run: entry.name })}`} onClick={() => scrollTo(0, 0)}>
+    <a
+      href={`#${new URLSearchParams({ run: entry.name })}${lesson ? '&step=1' : ''}`}
+      onClick={() => scrollTo(0, 0)}
+    >
       {entry.title}
-      {!entry.hasSteps && <small>{shorten(entry.why, 130)}</small>}
+      {!lesson && <small>{shorten(entry.why, 130)}</small>}
     </a>
   );
 }
@@ -80,6 +83,7 @@ export function Catalogue() {
   const found = engine.catalogue.filter(({ name, title, why }) =>
     matches(`${name} ${title} ${why}`),
   );
+  const lessons = found.filter((entry) => entry.hasSteps);
   return (
     <div class="catalogue">
       <h1>See a distributed system fail, find out why, and change one thing.</h1>
@@ -100,6 +104,11 @@ export function Catalogue() {
         </label>
       </p>
       {!found.length && <p>No scenario matches the search.</p>}
+      {lessons.length > 0 && (
+        <ShortList label="lessons" items={lessons} countMax={6}>
+          {(entry) => <Entry entry={entry} lesson />}
+        </ShortList>
+      )}
       {folders(found).map((folder) => (
         <ShortList
           key={folderOf(folder[0])}

@@ -33,23 +33,30 @@ export function Sentences({ sentences }: { sentences: Sentence[] }) {
 function Reason({ text }: { text: string }) {
   const [whole, setWhole] = useState(false);
   const lengthMax = REASON_MAX[phone.value ? 'phone' : 'desktop'];
-  if (whole || text.length <= lengthMax) return <p class="reason">{text}</p>;
+  if (whole || text.length <= lengthMax) return text;
   return (
-    <p class="reason">
+    <>
       {text.slice(0, lengthMax - 10).replace(/ \S*$/, '')}…{' '}
       <Button class="link" onClick={() => setWhole(true)}>
         more
       </Button>
-    </p>
+    </>
   );
 }
 
-export function Headline() {
+export function Headline({ onLesson }: { onLesson?: () => void }) {
   const { sentences, reason } = headline.value;
   return (
     <>
       <Sentences sentences={sentences} />
-      <Reason key={reason} text={reason} />
+      <p class="reason">
+        <Reason key={reason} text={reason} />{' '}
+        {onLesson && (
+          <Button class="link" onClick={onLesson}>
+            Take the lesson
+          </Button>
+        )}
+      </p>
     </>
   );
 }

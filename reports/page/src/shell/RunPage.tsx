@@ -79,13 +79,7 @@ function Appendix({ run }: { run: Run }) {
         <h2>About this scenario</h2>
         <p>{run.lesson || run.why}</p>
         {run.source && <p>Source: {run.source}</p>}
-        {run.steps.length > 0 && (
-          <p>
-            <Button class="link" onClick={() => goToStep(run, 1)}>
-              Start the lesson
-            </Button>
-          </p>
-        )}
+
         <Disclosure title="Verdicts">
           <Verdicts />
         </Disclosure>
@@ -133,7 +127,15 @@ export function RunPage({ first }: { first: Run }) {
   return (
     <>
       <div>
-        {step ? <Lesson run={first} step={step} /> : <Headline />}
+        {step ? (
+          <Lesson run={first} step={step} />
+        ) : (
+          <Headline
+            onLesson={
+              first.steps.length && runs.value.length === 1 ? () => goToStep(first, 1) : undefined
+            }
+          />
+        )}
         <Notices first={first} />
         <Diagram />
         <Dock run={run} />

@@ -40,7 +40,7 @@ export const currentPlace = computed<Place>(() => ({
   timeNs: timeNs.value,
   view: view.value,
   story: violated.value ? story.value : undefined,
-  step: runs.value[0]?.steps.length ? stepNumber.value : undefined,
+  step: stepNumber.value || undefined,
   query: query.value,
   scope: scope.value,
   clocks: clocks.value,
@@ -93,7 +93,7 @@ export function enter(place: Place, opened: Run[]) {
   scope.value = scopes.value.find((name) => name === place.scope) ?? scopes.value[0] ?? '';
   if (!opened.length) return;
 
-  stepNumber.value = Math.min(place.step ?? Number(opened.length === 1), opened[0].steps.length);
+  stepNumber.value = Math.min(place.step ?? 0, opened[0].steps.length);
   const step = lessonStep.value;
   curtainNs.value = step?.kind === 'predict' ? (step.atNs ?? 0) : Infinity;
   chooseView(place, step);

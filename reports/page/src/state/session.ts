@@ -4,7 +4,7 @@ import { messageOf } from '../base/hooks';
 import { clean, loadEngine } from '../engine';
 import { type Engine, EngineError, type Progress, type Run, type RunSpec } from '../engine/types';
 import { type Place, readLink, sameSpec, writeLink } from '../link/link';
-import { currentPlace, embedded, enter } from './place';
+import { currentPlace, embedded, enter, lessonStep } from './place';
 import { runs, specs } from './runs';
 
 /** Browsers limit how often a page may rewrite its address. */
@@ -97,6 +97,9 @@ export async function open(place: Place) {
 /** Replaces the runs and keeps the view. */
 export function rerun(wanted: RunSpec[]) {
   const place = { ...currentPlace.value, specs: wanted, hashes: [] };
+  // A lesson's texts are true only for its own run, and for the changes that it asks for.
+  const invited = ['change', 'task'].includes(lessonStep.value?.kind ?? '');
+  if (!invited || !sameSpec(wanted[0], specs.value[0])) place.step = undefined;
   return open(place.story ? { ...place, view: undefined, timeNs: undefined } : place);
 }
 

@@ -9,7 +9,7 @@ import { isFailure } from '../panels/Results';
 import { Sentences } from '../shell/Headline';
 import { open } from '../state/session';
 import { measureWords } from '../words/descriptions';
-import { cellName, distributionPlot, meanOf, measuresOf, valuesOf } from './cells';
+import { cellName, distributionPlot, meanOf, measuresOf, measuring, valuesOf } from './cells';
 import { SeedVerdicts } from './SeedVerdicts';
 
 interface Props {
@@ -19,7 +19,7 @@ interface Props {
 }
 
 const openSeed = (spec: RunSpec, cell: Cell, seed: string) =>
-  open({ specs: [{ ...withSets(spec, cell.sets), seed }], step: 0 });
+  open({ specs: [{ ...withSets(spec, cell.sets), seed }] });
 
 function Extreme({
   spec,
@@ -32,8 +32,10 @@ function Extreme({
   measure: string;
   sign: 1 | -1;
 }) {
-  const values = valuesOf(cell, measure);
-  const row = values.reduce((best, value, i) => (sign * value > sign * values[best] ? i : best), 0);
+  const values = cell.measures[measure];
+  const row = values.indexOf(
+    valuesOf(cell, measure).reduce((a, b) => (sign * b > sign * a ? b : a)),
+  );
   return (
     <Button
       class="link"
@@ -67,11 +69,11 @@ function Intervals({ spec, cells, measure }: Props & { measure: string }) {
             <tr key={cell}>
               <th scope="row">
                 {cellName(cell)}
-                <small>{count(cell.seeds.length, 'seed')}</small>
+                <small>{count(valuesOf(cell, measure).length, 'seed')}</small>
               </th>
               <td>
                 <b>{format(value)}</b>
-                {cell.seeds.length > 1 && (
+                {low < high && (
                   <small>
                     {format(low)} to {format(high)}
                   </small>
@@ -100,8 +102,11 @@ function Intervals({ spec, cells, measure }: Props & { measure: string }) {
 export function StudyView({ spec, cells }: Props) {
   const measures = useMemo(() => measuresOf(cells), [cells]);
   const [chosen, choose] = useState<string>();
-  const measure = chosen ?? measures[0];
-  const plot = useMemo(() => (measure ? distributionPlot(cells, measure) : null), [cells, measure]);
+  const measure = measures.find((name) => name === chosen) ?? measures[0];
+  const plot = useMemo(
+    () => (measure ? distributionPlot(measuring(cells, measure), measure) : null),
+    [cells, measure],
+  );
   return (
     <div class="study">
       {cells
@@ -126,7 +131,7 @@ export function StudyView({ spec, cells }: Props) {
               onChange={choose}
             />
           </h3>
-          <Intervals spec={spec} cells={cells} measure={measure} />
+          <Intervals spec={spec} cells={measuring(cells, measure)} measure={measure} />
           <Chart plot={plot} />
         </>
       )}
@@ -139,7 +144,7 @@ function outcome(cells: Cell[]) {
   const [measure] = measuresOf(cells);
   if (measure && (cells.length > 1 || !cells[0].met.length)) {
     const { label, format } = measureWords(measure);
-    const means = cells.map((cell) => meanOf(cell, measure).value);
+    const means = measuring(cells, measure).map((cell) => meanOf(cell, measure).value);
     return {
       text: `Over ${count(cells.length, 'configuration')}, the mean ${label} ranges from ${format(Math.min(...means))} to ${format(Math.max(...means))}.`,
       bad: false,

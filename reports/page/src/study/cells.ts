@@ -43,9 +43,12 @@ export function addResult(cell: Cell, result: Result) {
 export const cellName = (cell: Cell) =>
   clean(cell.sets.map((set) => settingWords(...splitSet(set))).join(', '));
 
-/** A cell omits a measure that is always 0. */
+/** The values of the seeds in which it could be measured. */
 export const valuesOf = (cell: Cell, measure: string) =>
-  cell.seeds.map((_, i) => cell.measures[measure]?.[i] ?? 0);
+  cell.measures[measure]?.filter(Number.isFinite) ?? [];
+
+export const measuring = (cells: Cell[], measure: string) =>
+  cells.filter((cell) => valuesOf(cell, measure).length > 0);
 
 /** The measures that are ever above 0. The first is the best one to show. */
 export function measuresOf(cells: Cell[]): string[] {

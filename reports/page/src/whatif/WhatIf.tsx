@@ -1,6 +1,6 @@
 import { Button } from '../base/controls';
-import { ScenarioSelect } from '../shell/Catalogue';
 import type { Run, RunSpec } from '../engine/types';
+import { ScenarioSelect } from '../shell/Catalogue';
 import { lessonStep } from '../state/place';
 import { runs, specs } from '../state/runs';
 import { engine, open, rerun } from '../state/session';
@@ -11,8 +11,12 @@ import { Settings } from './Settings';
 /** A twin is named in the scenario's text, or its file begins with the same number: "K08_". */
 function twinsOf({ spec, lesson, why }: Run) {
   const prefix = /^\w+\/[A-Z]?\d+_/.exec(spec.name)?.[0];
-  const isTwin = (name: string) => (prefix && name.startsWith(prefix)) || (lesson + why).includes(`${name.split('/').at(-1)}.json`);
-  return engine.catalogue.filter(({ name, source }) => name !== spec.name && source !== 'none' && isTwin(name));
+  const isTwin = (name: string) =>
+    (prefix && name.startsWith(prefix)) ||
+    (lesson + why).includes(`${name.split('/').at(-1)}.json`);
+  return engine.catalogue.filter(
+    ({ name, source }) => name !== spec.name && source !== 'none' && isTwin(name),
+  );
 }
 
 function Comparisons({ run }: { run: Run }) {
@@ -22,9 +26,17 @@ function Comparisons({ run }: { run: Run }) {
     <>
       <h3>Compare with</h3>
       {twinsOf(run).map(({ name, title }) => (
-        <p key={name}><Button class="link" onClick={() => compare({ name, sets: [] })}>{title}</Button></p>
+        <p key={name}>
+          <Button class="link" onClick={() => compare({ name, sets: [] })}>
+            {title}
+          </Button>
+        </p>
       ))}
-      <ScenarioSelect label="Scenario to compare with" prompt="another scenario" onChoose={compare} />
+      <ScenarioSelect
+        label="Scenario to compare with"
+        prompt="another scenario"
+        onChoose={compare}
+      />
     </>
   );
 }
@@ -63,6 +75,7 @@ export function WhatIf({ run }: { run: Run }) {
           give both to <code>fallacy report --compare</code>.
         </p>
       )}
-    <Comparisons run={runs.value[0]} /></section>
+      <Comparisons run={runs.value[0]} />
+    </section>
   );
 }

@@ -1,8 +1,8 @@
 // How the second run of a comparison differs from the first: "With pre_vote on". The words are
 // derived from the runs, so a link cannot claim a change that it does not make.
 import { unique } from '../base/collections';
-import { SECOND } from '../base/span';
 import { duration, instant, list, shorten, spaced } from '../base/format';
+import { SECOND } from '../base/span';
 import { clean } from '../engine';
 import type { Run, RunData } from '../engine/types';
 import { addedSets } from '../link/link';

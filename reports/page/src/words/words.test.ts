@@ -7,14 +7,28 @@ import { changeWords, premiseOf } from './premise';
 import { textMatcher } from './search';
 
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
-const headline = (...runs: Run[]) => plain(headlineOf(runs).sentences.map(({ premise = '', text }) => premise + text).join(' '));
+const headline = (...runs: Run[]) =>
+  plain(
+    headlineOf(runs)
+      .sentences.map(({ premise = '', text }) => premise + text)
+      .join(' '),
+  );
 const spec = { name: 'sample', sets: ['nodes[0].config.pre_vote=true'] };
-const violation = (timeNs: number): Violation => ({ check: 'election_safety', summary: '', detail: 'n1 and n2 lead term 2', timeNs, node: 0, causes: [] });
+const violation = (timeNs: number): Violation => ({
+  check: 'election_safety',
+  summary: '',
+  detail: 'n1 and n2 lead term 2',
+  timeNs,
+  node: 0,
+  causes: [],
+});
 
 test('a comparison names the verdict before any figure', () => {
   const original = sampleRun({ violation: violation(MS) }, { leader_changes: 9 });
   expect(headline(original, sampleRun({ spec }))).toBe('With pre_vote on, no check is violated.');
-  expect(headline(original, sampleRun({ spec, violation: violation(201 * MS) }))).toBe('With pre_vote on, the violation occurs 200 ms later.');
+  expect(headline(original, sampleRun({ spec, violation: violation(201 * MS) }))).toBe(
+    'With pre_vote on, the violation occurs 200 ms later.',
+  );
 });
 
 test('a comparison prefers a large difference to a small one', () => {
@@ -30,14 +44,23 @@ test('an unfinished run claims no outcome', () => {
 });
 
 test('two scenario files are compared setting by setting', () => {
-  const file = (name: string, config: object) => sampleRun({ spec: { name, sets: [] }, scenario: JSON.stringify({ title: name, nodes: [{ config }] }) });
-  expect(premiseOf(file('a', {}), file('b', { pre_vote: true, check_quorum: true }))).toBe('With pre_vote and check_quorum on');
+  const file = (name: string, config: object) =>
+    sampleRun({
+      spec: { name, sets: [] },
+      scenario: JSON.stringify({ title: name, nodes: [{ config }] }),
+    });
+  expect(premiseOf(file('a', {}), file('b', { pre_vote: true, check_quorum: true }))).toBe(
+    'With pre_vote and check_quorum on',
+  );
 });
 
 test.each([
   ['faults[2]={"at":"1.500000001s","crash":"n1","for":"0.1s"}', 'n1 crashed at 1.500 s for 100 ms'],
   ['faults[0]={"at":"2s","partition":["n1","n2"]}', 'n1 cut from n2 at 2.000 s'],
-  ['fates[0]={"from":"n1","to":"n2","ordinal":2,"drop":true}', 'one append entries from n1 to n2 lost'],
+  [
+    'fates[0]={"from":"n1","to":"n2","ordinal":2,"drop":true}',
+    'one append entries from n1 to n2 lost',
+  ],
   ['nodes[0].bugs=[]', 'no planted bug'],
   ['faults[0]=null', 'other faults'],
 ])('the change %s has words', (set, words) => {
@@ -54,5 +77,8 @@ test.each([
 });
 
 test('a search for n1 does not find n12', () => {
-  expect(['n1: request_vote', 'n12: request_vote'].map(textMatcher('VOTE n1'))).toEqual([true, false]);
+  expect(['n1: request_vote', 'n12: request_vote'].map(textMatcher('VOTE n1'))).toEqual([
+    true,
+    false,
+  ]);
 });

@@ -1,0 +1,29 @@
+import { existsSync } from 'node:fs';
+import { defineConfig } from '@playwright/test';
+
+const onPath = process.env.PATH?.split(':')
+  .map((folder) => `${folder}/chromium`)
+  .find(existsSync);
+
+export default defineConfig({
+  // No test asserts a time, so a busy machine only needs patience.
+  timeout: 300_000,
+  expect: { timeout: 60_000 },
+  workers: 1,
+  reporter: 'list',
+  projects: [
+    { name: 'tests', testDir: 'tests', testMatch: '*.spec.ts' },
+    { name: 'figures', testDir: 'tests', testMatch: 'figures.ts' },
+    { name: 'pictures', testDir: 'tests', testMatch: 'pictures.ts' },
+  ],
+  use: {
+    actionTimeout: 60_000,
+    viewport: { width: 1280, height: 800 },
+    permissions: ['clipboard-read', 'clipboard-write'],
+    contextOptions: { reducedMotion: 'reduce' },
+    launchOptions: {
+      executablePath: process.env.CHROMIUM ?? onPath,
+      args: ['--disable-gpu', '--disable-quic'],
+    },
+  },
+});
