@@ -371,8 +371,11 @@ struct sim_history_row; /* sim/client/history.h */
 struct sim_figure {
     const char *name; /* "acked_lost" */
     const char *summary;
-    bool is_time; /* In nanoseconds. */
+    bool is_time;  /* In nanoseconds. */
+    bool is_share; /* In parts per million. */
 };
+
+#define SIM_ASK_LATER (SIM_NOBODY - 1)
 
 /* A property of a group, checked by code next to that of its nodes. `state` is zeroed memory of the
  * check alone, which outlives crashes. Functions may be NULL. */
@@ -384,8 +387,9 @@ struct sim_check_kind {
     /* A client's operation on the group has ended; borrowed for the call. */
     void (*ended)(void *state, struct sim_checker *checker, const struct sim_history_row *row);
     /* All nodes are healed, and clients have stopped. Returns the operation, one without arguments,
-     * to do at `node` next; SIM_NOBODY: the check needs no more from the node. Called periodically
-     * until the check needs no more from any node, or the time `settle` is up. */
+     * to do at `node` next; SIM_NOBODY: the check needs no more from the node; SIM_ASK_LATER: it
+     * waits for the node, without an operation. Called periodically until the check needs no more
+     * from any node, or the time `settle` is up. */
     uint32_t (*asks)(void *state, struct sim_checker *checker, uint32_t node);
     /* The run is over, unless it was cut short. */
     void (*finish)(void *state, struct sim_checker *checker);

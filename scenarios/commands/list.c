@@ -419,10 +419,12 @@ static void put_figures(struct listing *listing, const struct sim_node_kind *kin
     (void)snprintf(head, sizeof head, "Of groups of the kind %s", kind->name);
     listing->head = head;
     for (uint32_t i = 0; (f = sim_kind_figure(kind, i)); i++) {
-        (void)snprintf(recorded, sizeof recorded, "%s%s", f->name, f->is_time ? "_ns" : "");
+        (void)snprintf(recorded, sizeof recorded, "%s%s", f->name,
+                       f->is_time    ? "_ns"
+                       : f->is_share ? "_ppm"
+                                     : "");
         put_measure(listing, f->name,
-                    &(struct sim_metric_info){recorded, f->summary,
-                                              f->is_time ? SIM_UNIT_NS : SIM_UNIT_COUNT});
+                    &(struct sim_metric_info){recorded, f->summary, sim_figure_unit(f)});
     }
     listing->head = NULL;
 }

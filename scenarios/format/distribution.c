@@ -216,6 +216,15 @@ static bool load_described(struct load *l, const struct json_at *at, enum units_
     return load_shape(l, &shape, class, dist);
 }
 
+static bool has_mean(const struct sim_dist *dist)
+{
+    bool infinite = dist->kind == SIM_DIST_PARETO && dist->b <= SIM_PPM;
+    for (uint32_t i = 0; dist->kind == SIM_DIST_MIXTURE && i < dist->count; i++) {
+        infinite |= dist->parts[i].kind == SIM_DIST_PARETO && dist->parts[i].b <= SIM_PPM;
+    }
+    return !infinite || dist->cap > 0;
+}
+
 bool load_distribution(struct load *l, const struct json_at *at, enum units_class class,
                        struct sim_dist *dist)
 {
@@ -238,6 +247,13 @@ bool load_distribution(struct load *l, const struct json_at *at, enum units_clas
     if (problem) {
         load_error(l, at, "no distribution: %s", problem);
         return false;
+    }
+    if (!has_mean(&loaded)) {
+        char path[200];
+        json_path(at, path, sizeof path);
+        load_warning(l, path,
+                     "a Pareto distribution with alpha <= 1 has no mean, so measured means and "
+                     "rates do not settle; compare quantiles, or give a \"cap\"");
     }
     *dist = loaded;
     return true;

@@ -258,6 +258,7 @@ void scenario_release(struct scenario *scenario)
     free(scenario->lesson);
     free(scenario->answer);
     free(scenario->without_effect);
+    free(scenario->warnings);
     free(scenario->source);
     free(scenario->errors);
     for (uint32_t i = 0; i < scenario->axis_count; i++) {
@@ -269,8 +270,24 @@ void scenario_release(struct scenario *scenario)
     memset(scenario, 0, sizeof *scenario);
 }
 
+void load_warning(struct load *l, const char *subject, const char *message)
+{
+    const size_t used = l->scenario->warnings ? strlen(l->scenario->warnings) : 0;
+    const size_t room = sizeof "Warning: : \n" + strlen(subject) + strlen(message);
+    char *lines = realloc(l->scenario->warnings, used + room);
+    if (!lines) {
+        l->out_of_memory = true;
+        return;
+    }
+    (void)snprintf(lines + used, room, "Warning: %s: %s\n", subject, message);
+    l->scenario->warnings = lines;
+}
+
 void scenario_print_notes(const struct scenario *scenario, void *stream)
 {
+    if (scenario->warnings) {
+        fputs(scenario->warnings, stream);
+    }
     if (scenario->without_effect) {
         fprintf(stream, "Settings without effect here: %s\n", scenario->without_effect);
     }

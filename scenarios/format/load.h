@@ -93,6 +93,8 @@ __attribute__((format(printf, 3, 4))) void load_error(struct load *l, const stru
                                                       const char *format, ...);
 __attribute__((format(printf, 3, 4))) void load_error_key(struct load *l, const struct json_at *at,
                                                           const char *format, ...);
+/* Add a line to the scenario's warnings, which do not keep it from running. */
+void load_warning(struct load *l, const char *subject, const char *message);
 /* An error without a place in the text. */
 void load_error_nowhere(struct load *l, const char *path, const char *message);
 

@@ -57,18 +57,20 @@ static void other_key(struct load *l, const struct json_at *at, const char *key,
                       const char *const *known, const struct sim_node_kind *kind)
 {
     struct suggestion suggestion = {.word = key};
-    if (is_known(known, key)) {
+    if (known && is_known(known, key)) {
         note_without_effect(l, key);
         return;
     }
     for (uint32_t i = 0; kind && i < kind->setting_count; i++) {
         suggest_consider(&suggestion, kind->settings[i].name);
     }
-    for (; *known; known++) {
+    for (; known && *known; known++) {
         suggest_consider(&suggestion, *known);
     }
-    if (kind) {
+    if (kind && kind->configuration->file_key) {
         suggest_consider(&suggestion, kind->configuration->file_key);
+    }
+    if (kind) {
         load_unknown_setting(l, at, kind, &suggestion);
     } else {
         load_unknown(l, at, "configuration key", &suggestion, "check its spelling");
@@ -201,7 +203,8 @@ static void load_given(struct product *p)
     if (!cJSON_IsObject(p->config.json)) {
         return;
     }
-    const struct json_at file = json_member(&p->config, kind->configuration->file_key);
+    const char *file_key = kind->configuration->file_key;
+    const struct json_at file = file_key ? json_member(&p->config, file_key) : (struct json_at){0};
     if (file.json) {
         load_file(p, &file);
     }
@@ -221,7 +224,8 @@ static struct sim_value standard_of(const struct product *p, uint32_t setting)
 {
     const struct sim_plan *plan = p->l->plan;
     const struct sim_configuration *own = p->node->kind->configuration;
-    const bool inherits = strcmp(p->node->kind->settings[setting].name, own->version) == 0;
+    const bool inherits =
+        own->version && strcmp(p->node->kind->settings[setting].name, own->version) == 0;
     for (uint32_t g = 0; inherits && g < plan->group_count; g++) {
         const struct sim_plan_node *other = sim_group_node(plan, g);
         if (sim_group_names(plan, p->group, g) && other->kind->configuration != own &&
@@ -290,6 +294,14 @@ static void refuse(struct sim_review *review, const char *setting, const char *m
     load_error(p->l, &at, "%s", message);
 }
 
+static void warn(struct sim_review *review, const char *setting, const char *message)
+{
+    const struct product *p = (const struct product *)review;
+    char subject[128];
+    (void)snprintf(subject, sizeof subject, "%s.%s", p->l->plan->groups[p->group].name, setting);
+    load_warning(p->l, subject, message);
+}
+
 static void key_in_text(struct sim_review *review, const char *setting, const char *key,
                         const char *const *known)
 {
@@ -305,7 +317,7 @@ static void review_group(struct product *p)
 
 void load_review_products(struct load *l, const struct json_at *root)
 {
-    struct product p = {.l = l, .review = {refuse, key_in_text}};
+    struct product p = {.l = l, .review = {refuse, key_in_text, warn}};
     if (l->scenario->error_count == 0 && !l->out_of_memory) { /* Else the plan is incomplete. */
         for_each_group(&p, root, review_group);
     }

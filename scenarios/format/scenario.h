@@ -35,6 +35,7 @@ struct scenario {
     char *lesson; /* NULL if absent, like the next. */
     char *source;
     char *answer;         /* With {NAME} where a measure is to be filled in. */
+    char *warnings;       /* Whole lines; NULL: none. */
     char *without_effect; /* Its keys that a product knows and the model ignores; NULL: none. */
     struct sim_plan plan;
     struct scenario_axis *matrix; /* NULL: the scenario is no lab. */

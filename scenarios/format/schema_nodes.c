@@ -1,5 +1,6 @@
 /* What the kinds of nodes add to the format: settings, names, and operations of their clients. */
 #include "scenarios/format/schema_internal.h"
+#include "sim/plan/configuration.h"
 
 #include <stdio.h>
 
@@ -138,7 +139,7 @@ static void put_kind(cJSON *defs, cJSON *groups, const struct sim_node_kind *kin
         put_setting(properties, &kind->settings[i]);
     }
     /* A product has more keys than its model; only the loader checks those. */
-    if (kind->configuration) {
+    if (kind->configuration && kind->configuration->file_key) {
         (void)write_object(write_object(settings, "patternProperties"), "[.]");
     }
     write_bool(settings, "additionalProperties", false);

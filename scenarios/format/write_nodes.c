@@ -47,7 +47,8 @@ static bool differs_elsewhere(const struct sim_plan *plan, const struct sim_plan
         setting->type == SIM_SETTING_GROUP) {
         return false;
     }
-    const bool is_version = strcmp(setting->name, node->kind->configuration->version) == 0;
+    const char *version = node->kind->configuration->version;
+    const bool is_version = version && strcmp(setting->name, version) == 0;
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_plan_node *other = sim_group_node(plan, g);
         const uint32_t i = sim_setting_named(other->kind, setting->name);

@@ -266,7 +266,7 @@ void sim_checks_finish(struct sim_world *world)
         finish(&world->checks[i]);
     }
     world->metrics.acked_lost = sim_checks_lost(world);
-    world->metrics.stale_reads = sim_client_stale_reads(world);
+    sim_client_measure_staleness(world);
     sim_bounds_finish(world);
 }
 

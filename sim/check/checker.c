@@ -129,9 +129,9 @@ bool sim_checkers_ask(struct sim_world *world)
             const uint32_t node = checks->group.first_node + i;
             const bool up = world->nodes[node].up && sim_clients_ask(world, g);
             const uint32_t function = up ? asked_of(checks, node) : SIM_NOBODY;
-            if (function != SIM_NOBODY) {
+            any |= function != SIM_NOBODY;
+            if (function < SIM_ASK_LATER) {
                 ask(checks, node, function);
-                any = true;
             }
         }
     }

@@ -63,12 +63,14 @@ static void advance(struct stale *s, struct register_writes *r, uint64_t event)
     }
 }
 
-static bool has_value(const struct stale *s, uint32_t first, const uint32_t *next, uint64_t value)
+/* The first write of `value` in a list of rows; 0 if there is none. */
+static uint32_t write_of(const struct stale *s, uint32_t first, const uint32_t *next,
+                         uint64_t value)
 {
     while (first && s->world->history[first - 1].operation.value != value) {
         first = next[first - 1];
     }
-    return first != 0;
+    return first;
 }
 
 /* A read of a value that no single write has written is not counted: a transaction may have written
@@ -80,8 +82,8 @@ static bool is_stale(struct stale *s, const struct sim_history_row *row)
         return false;
     }
     advance(s, r, row->invoke_event);
-    return r->newest && !has_value(s, r->current, s->next_current, row->result) &&
-           (row->result == 0 || has_value(s, r->all, s->next, row->result));
+    return r->newest && !write_of(s, r->current, s->next_current, row->result) &&
+           (row->result == 0 || write_of(s, r->all, s->next, row->result));
 }
 
 static void add_write(struct stale *s, uint32_t number)
@@ -95,32 +97,59 @@ static void add_write(struct stale *s, uint32_t number)
     r->all = r->current = number;
 }
 
-static uint64_t count_all(struct stale *s, bool *marks)
+/* How stale a stale read is, in time and in versions (Bailis et al., VLDB 2012, section 3). */
+static void measure_read(const struct stale *s, const struct sim_history_row *read,
+                         struct sim_metrics *metrics)
 {
-    uint64_t count = 0;
+    const struct sim_history_row *rows = s->world->history;
+    const uint32_t newest = find(s, read->group, read->operation.key)->all;
+    const uint32_t seen = write_of(s, newest, s->next, read->result);
+    uint64_t missed = 0;
+    for (uint32_t w = newest; w != seen; w = s->next[w - 1]) {
+        if (has_returned(s, w, read->invoke_event) &&
+            (!seen || has_returned(s, seen, rows[w - 1].invoke_event))) {
+            const uint64_t age_ns = read->invoke_ns - rows[w - 1].return_ns;
+            missed++;
+            if (age_ns > metrics->t_visibility_max_ns) {
+                metrics->t_visibility_max_ns = age_ns;
+            }
+        }
+    }
+    metrics->stale_reads++;
+    metrics->k_staleness_max =
+        missed > metrics->k_staleness_max ? missed : metrics->k_staleness_max;
+}
+
+static void measure_all(struct stale *s, struct sim_metrics *metrics, bool *marks)
+{
+    uint64_t reads = 0;
     for (size_t i = 0; i < s->world->history_count; i++) {
         const struct sim_history_row *row = &s->world->history[i];
         const uint32_t function = row->operation.function;
-        if (function == SIM_READ) {
-            const bool stale = row->outcome == SIM_OUTCOME_OK && is_stale(s, row);
-            count += stale;
+        if (function == SIM_READ && row->outcome == SIM_OUTCOME_OK) {
+            const bool stale = is_stale(s, row);
+            reads++;
             if (marks) {
                 marks[i] = stale;
+            }
+            if (stale) {
+                measure_read(s, row, metrics);
             }
         } else if ((function == SIM_WRITE || function == SIM_CAS) &&
                    row->outcome != SIM_OUTCOME_FAIL) {
             add_write(s, (uint32_t)i + 1);
         }
     }
-    return count;
+    metrics->fresh_reads_ppm =
+        reads ? sim_muldiv64(reads - metrics->stale_reads, SIM_PPM, reads) : SIM_UNMEASURED;
 }
 
-/* Uses temporary memory from the heap, so that snapshots of the world do not grow. Returns 0 if
- * there is none. */
-static uint64_t find_stale_reads(const struct sim_world *world, bool *marks)
+/* Uses temporary memory from the heap, so that snapshots of the world do not grow. Measures nothing
+ * if there is none. */
+static void find_stale_reads(const struct sim_world *world, struct sim_metrics *metrics,
+                             bool *marks)
 {
     struct stale s = {.world = world, .capacity = 64};
-    uint64_t count = 0;
     while (s.capacity < 2 * world->history_count) {
         s.capacity *= 2;
     }
@@ -128,20 +157,19 @@ static uint64_t find_stale_reads(const struct sim_world *world, bool *marks)
     s.next_current = calloc(world->history_count + 1, sizeof *s.next_current);
     s.next = calloc(world->history_count + 1, sizeof *s.next);
     if (s.registers && s.next_current && s.next) {
-        count = count_all(&s, marks);
+        measure_all(&s, metrics, marks);
     }
     free(s.registers);
     free(s.next_current);
     free(s.next);
-    return count;
 }
 
-uint64_t sim_client_stale_reads(const struct sim_world *world)
+void sim_client_measure_staleness(struct sim_world *world)
 {
-    return find_stale_reads(world, NULL);
+    find_stale_reads(world, &world->metrics, NULL);
 }
 
 void sim_inspect_stale_reads(const struct sim_world *world, bool *stale)
 {
-    (void)find_stale_reads(world, stale);
+    find_stale_reads(world, &(struct sim_metrics){0}, stale);
 }

@@ -105,7 +105,7 @@ static uint64_t list_key(const struct sim_workload *workload, uint64_t *appends,
                          bool append)
 {
     const uint64_t last = key > SIM_TXN_KEY_MAX ? 0 : (SIM_TXN_KEY_MAX - key) / workload->key_count;
-    const uint64_t full = appends[key - 1] / APPENDS_A_LIST;
+    const uint64_t full = workload->fixed_keys ? 0 : appends[key - 1] / APPENDS_A_LIST;
     appends[key - 1] += append;
     return key + (full < last ? full : last) * workload->key_count;
 }

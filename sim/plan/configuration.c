@@ -13,7 +13,7 @@ uint32_t sim_setting_named(const struct sim_node_kind *kind, const char *name)
 struct sim_value sim_setting_standard(const struct sim_plan_node *node, uint32_t setting)
 {
     const struct sim_configuration *c = node->kind->configuration;
-    return c ? c->standard(node, setting) : node->kind->settings[setting].standard;
+    return c && c->standard ? c->standard(node, setting) : node->kind->settings[setting].standard;
 }
 
 bool sim_group_names(const struct sim_plan *plan, uint32_t from, uint32_t to)
@@ -43,9 +43,13 @@ static void ignore_key(struct sim_review *review, const char *setting, const cha
 {
 }
 
+static void ignore_warning(struct sim_review *review, const char *setting, const char *message)
+{
+}
+
 bool sim_plan_is_refused(const struct sim_plan *plan)
 {
-    struct silent_review silent = {.review = {note_refusal, ignore_key}};
+    struct silent_review silent = {.review = {note_refusal, ignore_key, ignore_warning}};
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_configuration *c = sim_group_node(plan, g)->kind->configuration;
         if (c) {

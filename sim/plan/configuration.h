@@ -17,11 +17,15 @@ struct sim_review {
     /* The text of a setting has a key that is not modelled: an error unless it is in `known`. */
     void (*other_key)(struct sim_review *review, const char *setting, const char *key,
                       const char *const *known);
+    /* The scenario runs, but its author should know what the settings mean. */
+    void (*warn)(struct sim_review *review, const char *setting, const char *message);
 };
 
+/* All members but `review` may be NULL. */
 struct sim_configuration {
     const char *file_key; /* The key of "config" that names a Java properties file. */
-    /* All keys of the product, NULL-terminated. A final '*' stands for any ending. */
+    /* All keys of the product, NULL-terminated. A final '*' stands for any ending. Only with
+     * `file_key`. */
     const char *const *keys;
     const char *version; /* A setting that a group inherits from the groups that it names. */
     /* The default of a setting, which may depend on the node's other settings. */

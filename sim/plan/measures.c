@@ -266,9 +266,7 @@ struct sim_metric_info sim_measure_info(const struct sim_plan *plan, const struc
     static const struct sim_metric_info none;
     if (m->figure) {
         const struct sim_figure *f = figure_of(plan, m->place.index, m->metric);
-        return f ? (struct sim_metric_info){f->name, f->summary,
-                                            f->is_time ? SIM_UNIT_NS : SIM_UNIT_COUNT}
-                 : none;
+        return f ? (struct sim_metric_info){f->name, f->summary, sim_figure_unit(f)} : none;
     }
     const bool exists = m->metric < sim_metric_count && sim_place_name(plan, m->place) &&
                         (m->place.scope == SIM_OF_RUN || sim_metric_infos[m->metric].service);

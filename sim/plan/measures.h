@@ -5,7 +5,7 @@
  * zone and workload with clients: "orders.acked", "zone:b.acked", "workload:buyers.acked".
  *
  * The figures of a kind's checks (struct sim_figure) are measures, too. "orders.sold" is the figure
- * of one group. "sold" combines all groups that have it: the sum of numbers, the maximum of times.
+ * of one group. "sold" combines all groups that have it: the sum of numbers, the maximum of others.
  * A figure with the name of a row of measures.def is combined with that row. */
 #ifndef SIM_MEASURES_H
 #define SIM_MEASURES_H
@@ -36,6 +36,11 @@ enum sim_unit {
     SIM_UNIT_PPM,   /* A share. */
     SIM_UNIT_MILLI, /* A number with a fraction, in thousandths. */
 };
+
+static inline uint32_t sim_figure_unit(const struct sim_figure *figure)
+{
+    return figure->is_time ? SIM_UNIT_NS : figure->is_share ? SIM_UNIT_PPM : SIM_UNIT_COUNT;
+}
 
 /* One row for each member of struct sim_metrics, in its order. */
 struct sim_metric_info {

@@ -43,7 +43,7 @@ static uint64_t combine(const struct sim_figure *figure, uint64_t a, uint64_t b)
     if (a == SIM_UNMEASURED || b == SIM_UNMEASURED) {
         return a < b ? a : b;
     }
-    return !figure->is_time ? a + b : a > b ? a : b;
+    return sim_figure_unit(figure) == SIM_UNIT_COUNT ? a + b : a > b ? a : b;
 }
 
 /* Add the figures that have the name of a metric. */

@@ -480,7 +480,7 @@ void sim_client_service_measure(const struct sim_world *world, struct sim_place 
                                 struct sim_service *service);
 
 /* ---- client_stale.c, check/logs/lost.c --------------------------------------------------- */
-uint64_t sim_client_stale_reads(const struct sim_world *world);
+void sim_client_measure_staleness(struct sim_world *world);
 uint64_t sim_checks_lost(const struct sim_world *world);
 
 /* ---- check/checker.c --------------------------------------------------------------------- */
