@@ -17,6 +17,7 @@
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -204,13 +205,32 @@ struct process *process_start(const char *command, uint64_t seed)
     return p;
 }
 
+/* Is a process of the family, and not a later one with the same number? A daemon leaves the session,
+ * but still maps the page. */
+static bool is_of_family(const struct process *p, pid_t member)
+{
+    char line[512];
+    struct stat page;
+    bool found = getsid(member) == p->id;
+    (void)snprintf(line, sizeof line, "/proc/%d/maps", (int)member);
+    FILE *maps = found || fstat(p->page_file, &page) != 0 ? NULL : fopen(line, "re");
+    while (maps && !found && fgets(line, sizeof line, maps)) {
+        unsigned long long inode;
+        found = strstr(line, "memfd:fallacy") && sscanf(line, "%*s %*s %*s %*s %llu", &inode) == 1 && inode == page.st_ino;
+    }
+    if (maps) {
+        (void)fclose(maps);
+    }
+    return found;
+}
+
 static void kill_family(const struct process *p)
 {
     (void)kill(-p->id, SIGKILL); /* Its group, */
     (void)kill(p->id, SIGKILL);  /* or the process, if it has no group yet, */
     for (uint32_t i = 0; i < PAGE_FAMILY_MAX; i++) {
         const pid_t member = p->page->family[i];
-        if (member > 0 && getsid(member) == p->id) { /* and those that left the group. */
+        if (member > 0 && is_of_family(p, member)) { /* and those that left the group. */
             (void)kill(member, SIGKILL);
         }
     }
@@ -261,7 +281,7 @@ static bool take_output(struct process *p)
         }
         const ssize_t count = read(p->output, p->text + p->end, p->capacity - p->end - 1);
         if (count <= 0) {
-            return true;
+return lseek(p->log, 0, SEEK_END) - p->logged <= (off_t)OUTPUT_MAX;
         }
         p->end += (size_t)count;
     }
