@@ -58,6 +58,15 @@ static bool read_key(char *text, struct export_request *what)
     return true;
 }
 
+/* An option that the format would ignore is an error. */
+static bool option_fits(const char *name, bool given, bool fits, const char *format)
+{
+    if (given && !fits) {
+        fprintf(stderr, "fallacy export: %s does not go with --format %s\n", name, format);
+    }
+    return !given || fits;
+}
+
 static bool read_request(struct request *request, int argc, char **argv)
 {
     const char *format = NULL;
@@ -104,7 +113,10 @@ static bool read_request(struct request *request, int argc, char **argv)
                 model);
         return false;
     }
-    return read_key(key, &request->what) && read_time("from", from, &request->what.from_ns) &&
+    const bool history = request->what.format == EXPORT_EDN || request->what.format == EXPORT_ELLE;
+const bool table = request->what.format == EXPORT_CSV;
+return option_fits("--model", model, history, format) && option_fits("--key", key, history, format) &&
+option_fits(from ? "--from" : "--to", from || to, !history && !table, format) && read_key(key, &request->what) && read_time("from", from, &request->what.from_ns) &&
            read_time("to", to, &request->what.to_ns);
 }
 
