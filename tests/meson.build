@@ -1,44 +1,41 @@
 # One Criterion program for each module, named after it: tests/test_MODULE.c.
 criterion_dep = dependency('criterion', required: not get_option('core_only'))
-# Plans built by hand, and a node kind that plays what their settings say.
-txns_dep = declare_dependency(dependencies: sim_dep, sources: files('txns.c'))
-txn_definitions_dep = declare_dependency(dependencies: txns_dep,
-  sources: files('txn_database.c', 'txn_definitions.c'))
-stage_dep = declare_dependency(dependencies: sim_dep, sources: files('plans.c'))
+# What several tests share: plans built by hand, histories, and the brute-force judges.
+support_dep = declare_dependency(dependencies: sim_dep, link_with: static_library('support',
+  'definitions.c', 'histories.c', 'plans.c', 'txn_database.c', 'txn_definitions.c', 'txns.c',
+  dependencies: [sim_dep, criterion_dep], build_by_default: false))
 # Allocations counted, or made to fail.
 allocations_dep = declare_dependency(sources: files('allocations.c'),
   link_args: ['-Wl,--wrap=malloc', '-Wl,--wrap=calloc', '-Wl,--wrap=realloc', '-Wl,--wrap=free'])
-histories_dep = declare_dependency(dependencies: sim_dep, sources: files('histories.c'))
-definitions_dep = declare_dependency(dependencies: histories_dep, sources: files('definitions.c'))
 test_modules = {
   'base': [sim_dep],
   'rng': [sim_dep],
   'fixed': [sim_dep],
   'dist': [sim_dep],
   'dist_limits': [sim_dep],
-  'linearizable': [definitions_dep],
+  'linearizable': [support_dep],
   'trees': [sim_dep],
-  'sequential': [definitions_dep],
-  'causal': [definitions_dep],
-  'staleness': [histories_dep],
-  'versions_behind': [histories_dep],
-  'guarantees': [definitions_dep],
-  'implications': [definitions_dep],
+  'sequential': [support_dep],
+  'causal': [support_dep],
+  'staleness': [support_dep],
+  'versions_behind': [support_dep],
+  'guarantees': [support_dep],
+  'implications': [support_dep],
   'rows': [sim_dep],
-  'net': [stage_dep],
-  'net_limits': [stage_dep],
-  'stream': [stage_dep],
-  'stream_linux': [stage_dep],
-  'stream_faults': [stage_dep],
-  'host': [stage_dep],
-  'many': [stage_dep],
-  'calls': [stage_dep],
-  'client': [stage_dep],
-  'measures': [stage_dep],
-  'script': [stage_dep],
-  'world': [stage_dep],
-  'world_trace': [stage_dep],
-  'reseed': [stage_dep],
+  'net': [support_dep],
+  'net_limits': [support_dep],
+  'stream': [support_dep],
+  'stream_linux': [support_dep],
+  'stream_faults': [support_dep],
+  'host': [support_dep],
+  'many': [support_dep],
+  'calls': [support_dep],
+  'client': [support_dep],
+  'measures': [support_dep],
+  'script': [support_dep],
+  'world': [support_dep],
+  'world_trace': [support_dep],
+  'reseed': [support_dep],
   'queue': [sim_dep],
   'arena': [sim_dep],
   'clock': [sim_dep],
@@ -51,15 +48,15 @@ test_modules = {
   'check_read': [sim_dep],
   'check_config': [sim_dep],
   'check_snapshot': [sim_dep],
-  'check_consistency': [stage_dep, allocations_dep],
-  'convergence': [stage_dep],
+  'check_consistency': [support_dep, allocations_dep],
+  'convergence': [support_dep],
   'fault': [sim_dep],
   'scale': [sim_dep],
   'partition': [sim_dep],
   'swarm': [sim_dep],
   'bank': [sim_dep],
-  'txn': [txns_dep],
-  'txn_brute': [txn_definitions_dep],
+  'txn': [support_dep],
+  'txn_brute': [support_dep],
   'log': [sim_dep],
   'log_random': [sim_dep],
   'kv': [nodes_dep],
@@ -90,7 +87,7 @@ if not get_option('core_only')
     'edn': [reports_dep],
     'formats': [reports_dep],
     'jepsen_files': [reports_dep],
-    'formats_round_trip': [reports_dep, histories_dep],
+    'formats_round_trip': [reports_dep, support_dep],
     'jepsen_log': [reports_dep],
     'jepsen_txn': [reports_dep],
     'rows_txn': [scenarios_dep],
@@ -108,8 +105,8 @@ if not get_option('core_only')
     'libraft': [declare_dependency(dependencies: [scenarios_dep] + nodes_libraries,
       compile_args: nodes_libraries.length() > 0 ? ['-DFALLACY_LIBRAFT'] : [])],
     'bugs': [scenarios_dep],
-    'runner': [scenarios_dep, stage_dep],
-    'check_storm': [scenarios_dep, stage_dep],
+    'runner': [scenarios_dep, support_dep],
+    'check_storm': [scenarios_dep, support_dep],
     'orders': [scenarios_dep],
     'own_checks': [scenarios_dep],
     'kafka_traces': [nodes_dep, cjson_dep],
@@ -140,7 +137,7 @@ endif
 if criterion_dep.found()
   foreach name, deps : test_modules
     exe = executable('test_' + name, 'test_' + name + '.c', dependencies: deps + [criterion_dep],
-      override_options: ['optimization=1']) # Compiled in half of the time.
+      override_options: ['optimization=0']) # Compiling them takes longer than running them.
     test(name, exe, protocol: 'tap', args: ['--tap'], timeout: 120,
       workdir: meson.project_source_root(), env: tests_env)
   endforeach
