@@ -115,7 +115,7 @@ Test(process, bad_programs_are_findings)
         {"cat >/dev/null", "without having answered"},
         {"read init; sleep 1000", "in 10 s"},
         {"yes", "without end"},
-{"yes >&2", "without end"},
+        {"yes >&2", "without end"},
         {"no_such_program", "ended with exit code 127"},
         {"yes | tr -d '\\n' | head -c 1000000; sleep 9", "in the middle of a line"},
     };
@@ -130,8 +130,10 @@ Test(process, bad_programs_are_findings)
 
 Test(process, a_daemon_ends_with_its_node)
 {
-    EXPECT_EXIT(1, "run " STORE " --trust --set 'nodes[0].config.command=setsid sleep 987654 & cat >/dev/null'");
-    shell("for i in $(seq 100); do grep -qsxz 98765[4] /proc/[0-9]*/cmdline || exit 0; sleep 0.1; done; exit 1");
+    EXPECT_EXIT(1, "run " STORE
+                   " --trust --set 'nodes[0].config.command=setsid sleep 987654 & cat >/dev/null'");
+    shell("for i in $(seq 100); do grep -qsxz 98765[4] /proc/[0-9]*/cmdline || exit 0; sleep 0.1; "
+          "done; exit 1");
 }
 
 /* A program receives its messages to itself, and its clock shows the world's time. */

@@ -205,8 +205,8 @@ struct process *process_start(const char *command, uint64_t seed)
     return p;
 }
 
-/* Is a process of the family, and not a later one with the same number? A daemon leaves the session,
- * but still maps the page. */
+/* Is a process of the family, and not a later one with the same number? A daemon leaves the
+ * session, but still maps the page. */
 static bool is_of_family(const struct process *p, pid_t member)
 {
     char line[512];
@@ -216,7 +216,8 @@ static bool is_of_family(const struct process *p, pid_t member)
     FILE *maps = found || fstat(p->page_file, &page) != 0 ? NULL : fopen(line, "re");
     while (maps && !found && fgets(line, sizeof line, maps)) {
         unsigned long long inode;
-        found = strstr(line, "memfd:fallacy") && sscanf(line, "%*s %*s %*s %*s %llu", &inode) == 1 && inode == page.st_ino;
+        found = strstr(line, "memfd:fallacy") &&
+                sscanf(line, "%*s %*s %*s %*s %llu", &inode) == 1 && inode == page.st_ino;
     }
     if (maps) {
         (void)fclose(maps);
@@ -281,7 +282,7 @@ static bool take_output(struct process *p)
         }
         const ssize_t count = read(p->output, p->text + p->end, p->capacity - p->end - 1);
         if (count <= 0) {
-return lseek(p->log, 0, SEEK_END) - p->logged <= (off_t)OUTPUT_MAX;
+            return lseek(p->log, 0, SEEK_END) - p->logged <= (off_t)OUTPUT_MAX;
         }
         p->end += (size_t)count;
     }

@@ -114,9 +114,11 @@ static bool read_request(struct request *request, int argc, char **argv)
         return false;
     }
     const bool history = request->what.format == EXPORT_EDN || request->what.format == EXPORT_ELLE;
-const bool table = request->what.format == EXPORT_CSV;
-return option_fits("--model", model, history, format) && option_fits("--key", key, history, format) &&
-option_fits(from ? "--from" : "--to", from || to, !history && !table, format) && read_key(key, &request->what) && read_time("from", from, &request->what.from_ns) &&
+    const bool table = request->what.format == EXPORT_CSV;
+    return option_fits("--model", model, history, format) &&
+           option_fits("--key", key, history, format) &&
+           option_fits(from ? "--from" : "--to", from || to, !history && !table, format) &&
+           read_key(key, &request->what) && read_time("from", from, &request->what.from_ns) &&
            read_time("to", to, &request->what.to_ns);
 }
 
