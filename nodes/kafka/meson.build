@@ -63,6 +63,19 @@ nodes_sources += files(
 )
 
 nodes_sources += files(
+  'zk/broker.c',
+  'zk/control.c',
+  'zk/controller.c',
+  'zk/election.c',
+  'zk/heartbeat.c',
+  'zk/isr.c',
+  'zk/migration.c',
+  'zk/publisher.c',
+  'zk/store.c',
+  'zk/znodes.c',
+)
+
+nodes_sources += files(
   'coordinator/coordinator.c',
   'coordinator/groups.c',
   'coordinator/transaction.c',
@@ -87,6 +100,8 @@ nodes_sources += files(
 
 nodes_sources += files(
   'checks/broker.c',
+  'checks/failover.c',
+  'checks/zookeeper.c',
   'checks/consumer.c',
   'checks/lines.c',
   'checks/replication.c',

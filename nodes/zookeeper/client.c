@@ -9,25 +9,29 @@ static uint64_t read_timeout_ns(const struct zk_client *c)
     return c->timeout_ns * 2 / 3;
 }
 
-/* An idle client pings after a third of the timeout. */
-static uint64_t ping_due_ns(const struct zk_client *c)
+/* An idle client pings every third of the timeout. After other traffic the first ping comes at a
+ * random point of that interval, so that seeds cover all phases between a ping and a fault. */
+static void schedule_ping(struct zk_client *c, struct sim_env *env, bool idle)
 {
-    const uint64_t interval_ns = c->timeout_ns / 3;
-    return c->sent_ns + (interval_ns < PING_INTERVAL_NS_MAX ? interval_ns : PING_INTERVAL_NS_MAX);
+    const uint64_t third_ns = c->timeout_ns / 3;
+    const uint64_t interval_ns = third_ns < PING_INTERVAL_NS_MAX ? third_ns : PING_INTERVAL_NS_MAX;
+    c->ping_due_ns =
+        sim_monotonic_ns(env) + (idle ? interval_ns : sim_random_between(env, 1, interval_ns));
 }
 
 static void set_timer(struct zk_client *c, struct sim_env *env)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
     const uint64_t silent_ns = c->connection.heard_ns + read_timeout_ns(c);
-    const uint64_t due_ns = ping_due_ns(c) < silent_ns ? ping_due_ns(c) : silent_ns;
+    const uint64_t due_ns = c->ping_due_ns < silent_ns ? c->ping_due_ns : silent_ns;
     sim_timer_set(env, c->timer, due_ns > now_ns ? due_ns - now_ns : 0);
 }
 
 static void transmit(struct zk_client *c, struct sim_env *env, enum zk_message message,
                      struct zk_bytes body)
 {
-    c->sent_ns = sim_monotonic_ns(env);
+    schedule_ping(c, env, message == ZK_SESSION_PING);
+    set_timer(c, env);
     zk_send(&c->connection, env, message, body);
 }
 
@@ -94,7 +98,7 @@ static void connect_answered(struct zk_client *c, struct sim_env *env, struct zk
     }
     news->kind = previous ? ZK_NO_NEWS : ZK_SESSION_STARTED;
     c->timeout_ns = zk_take32(in) * SIM_MS;
-    c->sent_ns = sim_monotonic_ns(env);
+    schedule_ping(c, env, false);
     c->connected = true;
     if (c->watches.head) {
         restore_watches(c, env);
@@ -152,10 +156,9 @@ static void timer_fired(struct zk_client *c, struct sim_env *env, struct zk_news
         connect_to_next(c, env);
     } else if (!c->connected || now_ns - c->connection.heard_ns >= read_timeout_ns(c)) {
         disconnect(c, env);
+    } else if (now_ns >= c->ping_due_ns) {
+        transmit(c, env, ZK_SESSION_PING, (struct zk_bytes){0});
     } else {
-        if (now_ns >= ping_due_ns(c)) {
-            transmit(c, env, ZK_SESSION_PING, (struct zk_bytes){0});
-        }
         set_timer(c, env);
     }
 }

@@ -25,7 +25,7 @@ struct zk_client {
     bool closing;
     uint64_t session; /* 0: none. */
     uint64_t timeout_ns;
-    uint64_t sent_ns;
+    uint64_t ping_due_ns;
     uint64_t seen_zxid;
     struct zk_queue watches;
     struct zk_queue requests; /* Not answered yet; tagged with their tokens. */

@@ -281,6 +281,12 @@ const void *sim_checker_state(const struct sim_checker *checker, uint32_t node)
     return env->up && !checks->nodes[node].failed ? env->state : NULL;
 }
 
+uint64_t sim_checker_down_ns(const struct sim_checker *checker, uint32_t node)
+{
+    assert(node < checker->checks->node_count);
+    return checker->checks->world->nodes[node].down_ns;
+}
+
 uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node)
 {
     assert(node < checker->checks->node_count);

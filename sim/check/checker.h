@@ -57,6 +57,8 @@ bool sim_checker_had_time(const struct sim_checker *checker, uint32_t node, uint
 const void *sim_checker_state(const struct sim_checker *checker, uint32_t node);
 /* When a power cut or a wipe last took written data from the node's disk; 0: never. */
 uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node);
+/* When the node's process last ended, for any reason; 0: never. */
+uint64_t sim_checker_down_ns(const struct sim_checker *checker, uint32_t node);
 
 /* These two search the check's own group and the groups that its settings name. The first finds
  * another check and its state, or returns NULL; the second the initial value of a setting. */

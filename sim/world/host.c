@@ -321,6 +321,7 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
         return;
     }
     env->up = false;
+    env->down_ns = world->now_ns;
     forget_volatile(world, env);
     const uint32_t lost = sim_disk_crash(env->disk);
     env->data_lost_ns = lost > 0 ? world->now_ns : env->data_lost_ns;
@@ -333,6 +334,7 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
 static void end_process(struct sim_world *world, struct sim_env *env, enum sim_record_kind kind)
 {
     env->up = false;
+    env->down_ns = world->now_ns;
     env->refuses = true;
     forget_volatile(world, env);
     sim_disk_forget_syncs(env->disk);
@@ -374,6 +376,7 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
         (void)sim_disk_finish_sync(env->disk, &token, &records);
     }
     env->up = false;
+    env->down_ns = world->now_ns;
     forget_volatile(world, env);
     (void)sim_disk_crash(env->disk); /* A lying disk still loses writes. */
     env->refuses = true;

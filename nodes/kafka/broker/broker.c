@@ -1,6 +1,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/checks/checks.h"
 #include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/zk/broker.h"
 
 static const char *const states[] = {
     [KAFKA_STARTING] = "starting", [KAFKA_FENCED] = "fenced",   [KAFKA_RUNNING] = "running",
@@ -9,6 +10,7 @@ static const char *const states[] = {
 static const struct sim_fact facts[KAFKA_BROKER_FACTS] = {
     [KAFKA_BROKER_STATE] = {.name = "state", .values = states},
     [KAFKA_BROKER_EPOCH] = {.name = "broker_epoch"},
+    [KAFKA_BROKER_CONTROLLER] = {.name = "controller_epoch"},
     [KAFKA_BROKER_LEADS] = {.name = "leads"},
     [KAFKA_BROKER_QUEUE] = {.name = "request_queue"}};
 
@@ -22,7 +24,14 @@ static const char *const marker_fields[] = {"partition", "producer", "first",
                                             "marker",    "commit",   NULL};
 static const char *const committed_fields[] = {"partition", "leader_epoch", "high_watermark",
                                                "epoch", NULL};
+static const char *const zxid_fields[] = {"controller_epoch", "zxid", NULL};
+static const char *const ready_fields[] = {"controller_epoch", NULL};
 static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
+    [KAFKA_TELL_CONTROLLER_ELECTED] = {.name = "controller_elected", .fields = zxid_fields},
+    [KAFKA_TELL_CONTROLLER_READY] = {.name = "controller_ready", .fields = ready_fields},
+    [KAFKA_TELL_CONTROLLER_WROTE] = {.name = "controller_wrote",
+                                     .fields = zxid_fields,
+                                     .quiet = true},
     [KAFKA_TELL_EPOCH] = {.name = "epoch", .fields = epoch_fields, .quiet = true},
     [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
     [KAFKA_TELL_MATCHED] = {.name = "matched", .fields = matched_fields, .quiet = true},
@@ -212,8 +221,11 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
     b->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION)) & ~kafka_rules_undone(b->bugs);
     kafka_storage_boot(b, env);
     kafka_image_init(&b->image);
-    kafka_observe(b, env);
-    kafka_register(b, env);
+    kafka_zk_boot(b, env);
+    if (!b->zk) {
+        kafka_observe(b, env);
+        kafka_heartbeat(b, env);
+    }
     sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK,
                   kafka_phase(env, kafka_ms(env, KAFKA_SET_LAG) / 2));
 }
@@ -227,6 +239,8 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
         kafka_flushed(b, env, event);
     } else if (b->state == KAFKA_STOPPED) {
         return;
+    } else if (b->zk && kafka_zk_event(b, env, event)) {
+        /* Handled. */
     } else if (event->kind == SIM_EVENT_MESSAGE) {
         message_came(b, env, event);
     } else if (event->kind == SIM_EVENT_TIMER) {
@@ -237,14 +251,20 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     } else if (event->kind == SIM_EVENT_COMMAND) {
         kafka_command(b, env, event);
     }
-    settle(b, env);
+    do {
+        settle(b, env);
+    } while (b->zk && b->state != KAFKA_STOPPED && kafka_zk_deliver(b, env));
 }
 
 static const char *const no_messages[] = {NULL};
-static const char *const commands[] = {
-    [KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown", [KAFKA_COMMAND_LEAD] = "take_leadership",
-    [KAFKA_COMMAND_PREFERRED] = "elect_preferred",    [KAFKA_COMMAND_UNCLEAN] = "elect_unclean",
-    [KAFKA_COMMAND_REPLACE] = "take_replicas",        NULL};
+static const char *const commands[] = {[KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown",
+                                       [KAFKA_COMMAND_LEAD] = "take_leadership",
+                                       [KAFKA_COMMAND_PREFERRED] = "elect_preferred",
+                                       [KAFKA_COMMAND_UNCLEAN] = "elect_unclean",
+                                       [KAFKA_COMMAND_REPLACE] = "take_replicas",
+                                       [KAFKA_COMMAND_DELETE_CONTROLLER] =
+                                           "delete_controller_znode",
+                                       NULL};
 
 const struct sim_node_kind kafka_broker_kind = {
     .name = "kafka_broker",
@@ -268,5 +288,5 @@ const struct sim_node_kind kafka_broker_kind = {
     .tell_count = KAFKA_BROKER_TELLS,
     .checks = kafka_broker_checks,
     .check_count = KAFKA_BROKER_CHECKS,
-    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
+    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, &zk_protocol, NULL},
 };

@@ -26,6 +26,8 @@ enum kafka_broker_fact {
     KAFKA_BROKER_EPOCH,
     KAFKA_BROKER_LEADS,
     KAFKA_BROKER_QUEUE,
+    KAFKA_BROKER_CONTROLLER, /* Its controller epoch in ZooKeeper mode; 0: it is not the controller.
+                              */
     KAFKA_BROKER_FACTS
 };
 
@@ -34,7 +36,8 @@ enum kafka_broker_command {
     KAFKA_COMMAND_LEAD,
     KAFKA_COMMAND_PREFERRED,
     KAFKA_COMMAND_UNCLEAN,
-    KAFKA_COMMAND_REPLACE
+    KAFKA_COMMAND_REPLACE,
+    KAFKA_COMMAND_DELETE_CONTROLLER
 };
 
 /* Notifications to the checks (sim_tell()). */
@@ -50,6 +53,9 @@ enum kafka_broker_tell {
     KAFKA_TELL_MARKER, /* partition, producer, first offset of the transaction, that of its marker,
                         * 1 for a commit */
     KAFKA_TELL_COMMITTED, /* partition, leader_epoch, high_watermark, epoch of the last record */
+    KAFKA_TELL_CONTROLLER_ELECTED, /* In ZooKeeper mode: controller_epoch, zxid */
+    KAFKA_TELL_CONTROLLER_READY,   /* controller_epoch: it has loaded the metadata. */
+    KAFKA_TELL_CONTROLLER_WROTE,   /* controller_epoch, zxid */
     KAFKA_BROKER_TELLS
 };
 
@@ -143,6 +149,8 @@ struct kafka_broker {
     int32_t quorum_epoch;   /* Of that one. */
     int32_t next_id;        /* For producers. */
 
+    struct kafka_zk_broker *zk; /* NULL in KRaft mode. */
+
     struct kafka_image image;
     int64_t observed;       /* The image has all records below this offset, */
     int32_t observed_epoch; /* and the last one is of this epoch. */
@@ -199,7 +207,12 @@ void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition
 void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
                        const struct kafka_out *out);
 
-void kafka_register(struct kafka_broker *b, struct sim_env *env);
+void kafka_ask_controller(struct kafka_broker *b, struct sim_env *env, uint32_t message,
+                          const struct kafka_out *out);
+void kafka_send_registration(const struct kafka_broker *b, struct sim_env *env, uint32_t node);
+/* `observed`: it has the metadata log below this offset. `state`: enum kafka_broker_state. */
+void kafka_send_heartbeat(const struct kafka_broker *b, struct sim_env *env, uint32_t node,
+                          int64_t epoch, int64_t observed, uint32_t state);
 void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env);
 void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
@@ -212,6 +225,10 @@ void kafka_observe(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_late(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
 void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* Take the role that the image assigns in a partition. */
+void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
+void kafka_topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number);
+void kafka_count_leaders(const struct kafka_broker *b, struct sim_env *env);
 void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all partitions. */
 /* Delete the log of a partition that was moved away from this broker. */
 void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition);

@@ -111,7 +111,7 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
  * makes it unique as well. */
 int64_t kafka_new_producer_id(struct kafka_broker *b)
 {
-    return b->epoch * 1000000 + b->next_id++;
+    return (int64_t)(((uint64_t)b->epoch * 1000000 + (uint64_t)b->next_id++) & INT64_MAX);
 }
 
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,

@@ -9,6 +9,7 @@
  */
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/zk/broker.h"
 
 #define REQUEST_BYTES 8192
 #define RETRY_NS (50 * SIM_MS)
@@ -55,7 +56,10 @@ static void put_proposal(struct kafka_out *out, const struct kafka_broker *b,
 
 void kafka_propose(struct kafka_broker *b, struct sim_env *env)
 {
-    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+    if (b->zk && !kafka_has_rule(b->rules, KAFKA_RULE_ALTER_PARTITION)) {
+        kafka_zk_write_isrs(b, env);
+        return;
+    }
     uint8_t bytes[REQUEST_BYTES];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     uint32_t count = 0;
@@ -80,8 +84,7 @@ void kafka_propose(struct kafka_broker *b, struct sim_env *env)
         b->altering = true;
         sim_timer_set(env, b->timers + KAFKA_TIMER_ALTER,
                       kafka_ms(env, KAFKA_SET_CONTROLLER_TIMEOUT));
-        kafka_send(env, sim_group_member_of(env, group, b->controller), KAFKA_ALTER_PARTITION,
-                   &out);
+        kafka_ask_controller(b, env, KAFKA_ALTER_PARTITION, &out);
     }
 }
 

@@ -2,15 +2,25 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/metadata/elect.h"
+#include "nodes/kafka/zk/broker.h"
 
 #define HASTE_NS (10 * SIM_MS) /* Between heartbeats until it has the metadata, */
 #define RETRY_NS (2 * SIM_S)   /* and between other failed attempts. */
 
-static void ask_controller(struct kafka_broker *b, struct sim_env *env, uint32_t message,
-                           const struct kafka_out *out)
+static uint32_t quorum_leader(const struct kafka_broker *b, const struct sim_env *env)
 {
-    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
-    kafka_send(env, sim_group_member_of(env, group, b->controller), message, out);
+    return sim_group_member_of(env, (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS),
+                               b->controller);
+}
+
+void kafka_ask_controller(struct kafka_broker *b, struct sim_env *env, uint32_t message,
+                          const struct kafka_out *out)
+{
+    if (b->zk) {
+        kafka_zk_ask_controller(b, env, message, out);
+    } else {
+        kafka_send(env, quorum_leader(b, env), message, out);
+    }
 }
 
 static void beat_after(struct kafka_broker *b, struct sim_env *env, uint64_t delay_ns)
@@ -23,7 +33,7 @@ uint32_t kafka_rack(const struct sim_env *env)
     return *sim_setting_text(env, KAFKA_SET_RACK) ? sim_zone(env, sim_self(env)) + 1 : 0;
 }
 
-void kafka_register(struct kafka_broker *b, struct sim_env *env)
+void kafka_send_registration(const struct kafka_broker *b, struct sim_env *env, uint32_t node)
 {
     uint8_t bytes[24];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
@@ -31,8 +41,7 @@ void kafka_register(struct kafka_broker *b, struct sim_env *env)
     kafka_put64(&out, (int64_t)b->incarnation);
     kafka_put64(&out, b->previous_epoch);
     kafka_put32(&out, (int32_t)kafka_rack(env));
-    ask_controller(b, env, KAFKA_BROKER_REGISTRATION, &out);
-    beat_after(b, env, RETRY_NS);
+    kafka_send(env, node, KAFKA_BROKER_REGISTRATION, &out);
 }
 
 void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
@@ -45,19 +54,25 @@ void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct 
     }
 }
 
-void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
+void kafka_send_heartbeat(const struct kafka_broker *b, struct sim_env *env, uint32_t node,
+                          int64_t epoch, int64_t observed, uint32_t state)
 {
     uint8_t bytes[24];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
-    if (b->epoch < 0) {
-        kafka_register(b, env);
-        return;
-    }
     kafka_put32(&out, (int32_t)b->self);
-    kafka_put64(&out, b->epoch);
-    kafka_put64(&out, b->observed);
-    kafka_put32(&out, (b->state == KAFKA_STARTING) | (b->state == KAFKA_STOPPING) << 1);
-    ask_controller(b, env, KAFKA_BROKER_HEARTBEAT, &out);
+    kafka_put64(&out, epoch);
+    kafka_put64(&out, observed);
+    kafka_put32(&out, (state == KAFKA_STARTING) | (state == KAFKA_STOPPING) << 1);
+    kafka_send(env, node, KAFKA_BROKER_HEARTBEAT, &out);
+}
+
+void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
+{
+    if (b->epoch < 0) {
+        kafka_send_registration(b, env, quorum_leader(b, env));
+    } else {
+        kafka_send_heartbeat(b, env, quorum_leader(b, env), b->epoch, b->observed, b->state);
+    }
     beat_after(b, env, RETRY_NS);
 }
 
@@ -112,14 +127,14 @@ void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     if (event->command == KAFKA_COMMAND_SHUTDOWN) {
         kafka_shut_down(b, env);
-    } else if (event->command != KAFKA_COMMAND_REPLACE) {
+    } else if (event->command <= KAFKA_COMMAND_UNCLEAN) {
         kafka_put32(&out, (int32_t)b->self);
         kafka_put32(&out, elections[event->command]);
-        ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
-    } else if (event->peers) {
+        kafka_ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
+    } else if (event->command == KAFKA_COMMAND_REPLACE && event->peers) {
         kafka_put32(&out, __builtin_ctzll(event->peers));
         kafka_put32(&out, (int32_t)b->self);
-        ask_controller(b, env, KAFKA_ALTER_PARTITION_REASSIGNMENTS, &out);
+        kafka_ask_controller(b, env, KAFKA_ALTER_PARTITION_REASSIGNMENTS, &out);
     }
 }
 
@@ -128,5 +143,5 @@ void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t w
     uint8_t bytes[4];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     kafka_put32(&out, (int32_t)which);
-    ask_controller(b, env, KAFKA_CREATE_TOPICS, &out);
+    kafka_ask_controller(b, env, KAFKA_CREATE_TOPICS, &out);
 }

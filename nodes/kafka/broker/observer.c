@@ -44,7 +44,7 @@ void kafka_observe_late(struct kafka_broker *b, struct sim_env *env)
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
 {
     const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
-    if (node == sim_group_member_of(env, group, b->controller)) {
+    if (!b->zk && node == sim_group_member_of(env, group, b->controller)) {
         ask_another(b, env);
         b->observing = false;
         sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
@@ -95,7 +95,7 @@ void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t 
     kafka_touch(b, env, partition);
 }
 
-static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
 {
     const struct kafka_partition_info *info = &b->image.partitions[partition];
     const struct kafka_around around = kafka_around(b, env);
@@ -133,7 +133,7 @@ static void take_role(struct kafka_broker *b, struct sim_env *env, uint32_t part
     kafka_touch(b, env, partition);
 }
 
-static void count_leaders(const struct kafka_broker *b, struct sim_env *env)
+void kafka_count_leaders(const struct kafka_broker *b, struct sim_env *env)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < b->image.partition_count; i++) {
@@ -145,13 +145,13 @@ static void count_leaders(const struct kafka_broker *b, struct sim_env *env)
 void kafka_take_roles(struct kafka_broker *b, struct sim_env *env)
 {
     for (uint32_t i = 0; i < b->image.partition_count; i++) {
-        take_role(b, env, i);
+        kafka_take_role(b, env, i);
     }
-    count_leaders(b, env);
+    kafka_count_leaders(b, env);
 }
 
 /* Its min.insync.replicas may have changed. */
-static void topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number)
+void kafka_topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number)
 {
     const struct kafka_topic *topic = &b->image.topics[number];
     const struct kafka_around around = kafka_around(b, env);
@@ -196,17 +196,17 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct kaf
             kafka_grow(env, &b->changed, &b->changed_capacity, changed, sizeof *b->changed)) {
             b->changed[changed++] = change.number;
         } else if (change.record == KAFKA_RECORD_TOPIC) {
-            topic_changed(b, env, change.number);
+            kafka_topic_changed(b, env, change.number);
         } else if (change.registers && change.number != b->self) {
             broker_restarted(b, env, change.number);
         }
     }
     /* If several changes arrive at once, only the last one matters. */
     for (uint32_t i = 0; i < changed; i++) {
-        take_role(b, env, b->changed[i]);
+        kafka_take_role(b, env, b->changed[i]);
     }
     if (changed > 0) {
-        count_leaders(b, env);
+        kafka_count_leaders(b, env);
     }
 }
 

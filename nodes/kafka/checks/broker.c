@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "nodes/kafka/checks/controllers.h"
 #include "nodes/kafka/checks/replication.h"
 #include "nodes/kafka/controller/controller.h"
 
@@ -108,17 +109,18 @@ static const struct sim_figure writable_figures[] = {
                     false},
     [HALTED] = {"brokers_halted", "times that a full or failing disk has stopped a broker", false}};
 
-/* The metadata of the most up-to-date controller. */
-static const struct kafka_image *metadata(const struct sim_checker *checker)
+/* The metadata of the most up-to-date KRaft controller, or else that in ZooKeeper. */
+static const struct kafka_image *metadata(struct sim_checker *checker)
 {
     const uint32_t group = (uint32_t)sim_checker_setting(checker, KAFKA_SET_CONTROLLERS);
     const struct kafka_controller *best = NULL;
-    for (uint32_t i = 0; i < sim_checker_nodes_of(checker, group); i++) {
+    for (uint32_t i = 0; group != SIM_NOBODY && i < sim_checker_nodes_of(checker, group); i++) {
         const struct kafka_controller *c =
             sim_checker_state(checker, sim_checker_node_of(checker, group, i));
         best = c && (!best || c->quorum.hw > best->quorum.hw) ? c : best;
     }
-    return best ? &best->image : NULL;
+    return best && best->image.topic_count > 0 ? &best->image
+                                               : kafka_check_zookeeper_image(checker);
 }
 
 /* The replica of the designated leader; NULL unless that broker is up and leads. */
@@ -207,6 +209,27 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
     {.name = "one_leader_an_epoch",
      .summary = "No two brokers lead a partition in the same leader epoch.",
      .told = leaders_told},
+    {.name = "one_controller_an_epoch",
+     .summary = "No controller epoch has two controllers.",
+     .state_bytes = sizeof(struct kafka_failovers),
+     .told = kafka_failover_told,
+     .finish = kafka_failover_finish,
+     .figures = kafka_failover_figures,
+     .figure_count = 2},
+    {.name = "controller_fenced",
+     .summary = "In ZooKeeper mode, a controller changes no znode after its successor is elected.",
+     .told = kafka_fenced_told},
+    {.name = "roles_match_zookeeper",
+     .summary =
+         "In ZooKeeper mode, if the controller is idle at the end, each registered broker has the "
+         "roles and epochs that the znodes say, and no other broker is named as a leader.",
+     .finish = kafka_roles_finish},
+    {.name = "dual_writes_match",
+     .summary = "During the migration to KRaft, if no write is pending at the end, ZooKeeper holds "
+                "the same metadata as the log.",
+     .finish = kafka_dual_writes_finish,
+     .figures = kafka_dual_write_figures,
+     .figure_count = 1},
     {.name = "writable",
      .summary = "At the end every partition has a leader that takes writes with acks=all.",
      .state_bytes = sizeof(uint64_t),

@@ -9,7 +9,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "sim/check/checker.h"
 
-#define KAFKA_BROKER_CHECKS 7
+#define KAFKA_BROKER_CHECKS 11
 #define KAFKA_PRODUCER_CHECKS 2
 #define KAFKA_CONSUMER_CHECKS 5
 

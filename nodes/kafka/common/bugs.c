@@ -94,6 +94,34 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
         {"M42_append_after_io_error",
          "A broker continues after a failed append, as if the batch were in its log.",
          "KAFKA-10778", "logs_match"},
+    [KAFKA_M22_UNFENCED_WRITE] =
+        {"M22_zk_unfenced_controller_write",
+         "The controller's writes to ZooKeeper do not check the controller epoch.", "KAFKA-6082",
+         "controller_fenced"},
+    [KAFKA_M23_CACHED_VERSION] =
+        {"M23_zk_cached_version",
+         "Before 2.7: a leader whose write of the ISR fails on the znode's version never reads the "
+         "znode, and keeps its old version.",
+         "KAFKA-1382, KAFKA-2729", "roles_match_zookeeper"},
+    [KAFKA_M25_BOUNCE_UNNOTICED] = {"M25_bounced_broker_aba",
+                                    "The controller compares only the names in /brokers/ids, and "
+                                    "misses a broker that restarts between two reads.",
+                                    "KAFKA-7235, KIP-380", "roles_match_zookeeper"},
+    [KAFKA_M27_HALF_TRANSITION] = {"M27_zk_half_transition",
+                                   "A broker without a connection to ZooKeeper takes the epoch of "
+                                   "a new leadership, but not the role.",
+                                   "KAFKA-9307, KAFKA-9769", "roles_match_zookeeper"},
+    [KAFKA_M37_ROLES_BEFORE_METADATA] =
+        {"M37z_lai_before_umr", "A new controller sends LeaderAndIsr before UpdateMetadata.",
+         "KAFKA-4443", "roles_match_zookeeper"},
+    [KAFKA_M38_FAILS_WITHOUT_RESIGNING] = {"M38z_controller_without_controller",
+                                           "A controller that loses its connection while it loads "
+                                           "the metadata gives up, but keeps /controller.",
+                                           "KAFKA-13407", "roles_match_zookeeper"},
+    [KAFKA_M39_ELECTS_FROM_CACHE] = {"M39z_elects_from_cached_isr",
+                                     "Before 2.7: the controller elects from its cached ISR, and "
+                                     "overwrites the znode whatever its version.",
+                                     "KIP-497", "committed_kept"},
     [KAFKA_M42_READ_OPEN_TRANSACTIONS] =
         {"M42e_dirty_lso_read",
          "Consumers with read_committed get what is beyond the last stable offset.",
@@ -125,6 +153,10 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
         {"M17_elr_keep_unclean",
          "A broker stays an eligible leader replica after an unclean restart.", "KIP-966",
          "committed_kept"},
+    [KAFKA_K32_NO_RECONCILIATION] = {"K32_no_reconciliation",
+                                     "During the migration, a new active controller assumes that "
+                                     "ZooKeeper has all committed changes.",
+                                     "KAFKA-15010", "dual_writes_match"},
     [KAFKA_M32_NO_FSYNC] =
         {"M32_raft_no_fsync",
          "Controllers count records of the metadata log that are on no disk yet.", "KAFKA-10533",

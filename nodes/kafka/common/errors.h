@@ -12,6 +12,7 @@
     E(NOT_LEADER_OR_FOLLOWER, 6)                                                                   \
     E(REQUEST_TIMED_OUT, 7)                                                                        \
     E(MESSAGE_TOO_LARGE, 10)                                                                       \
+    E(STALE_CONTROLLER_EPOCH, 11)                                                                  \
     E(NETWORK_EXCEPTION, 13)                                                                       \
     E(COORDINATOR_LOAD_IN_PROGRESS, 14)                                                            \
     E(COORDINATOR_NOT_AVAILABLE, 15)                                                               \

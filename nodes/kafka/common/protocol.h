@@ -25,6 +25,9 @@
     M(END_TXN, "EndTxn")                                                                           \
     M(WRITE_TXN_MARKERS, "WriteTxnMarkers")                                                        \
     M(CREATE_TOPICS, "CreateTopics")                                                               \
+    M(LEADER_AND_ISR, "LeaderAndIsr")                                                              \
+    M(UPDATE_METADATA, "UpdateMetadata")                                                           \
+    M(CONTROLLED_SHUTDOWN, "ControlledShutdown")                                                   \
     M(BROKER_REGISTRATION, "BrokerRegistration")                                                   \
     M(BROKER_HEARTBEAT, "BrokerHeartbeat")                                                         \
     M(ALTER_PARTITION, "AlterPartition")                                                           \

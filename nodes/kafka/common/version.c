@@ -22,6 +22,7 @@ static const struct {
 } old_defaults[] = {
     {"unclean.leader.election.enable", 11, 1},    /* KIP-106 */
     {"group.initial.rebalance.delay.ms", 11, 0},  /* KIP-134 */
+    {"zookeeper.max.in.flight.requests", 101, 1}, /* KIP-214 */
     {"retries", 201, 0},                          /* KIP-91 */
     {"replica.lag.time.max.ms", 205, 10000},      /* KIP-537 */
     {"zookeeper.session.timeout.ms", 205, 6000},  /* KIP-537 */

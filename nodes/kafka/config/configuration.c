@@ -8,6 +8,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/config/keys.h"
 #include "nodes/kafka/controller/controller.h"
+#include "nodes/zookeeper/server.h"
 
 #define ACKS_ALL 2 /* Its index in kafka_acks. */
 
@@ -178,6 +179,36 @@ static void review_changes(const struct sim_plan *plan, uint32_t group, struct s
     }
 }
 
+/* Both control planes are configured only for a migration, and must then agree on the ensemble. */
+static void review_migration(const struct sim_plan *plan, const struct sim_plan_node *node,
+                             struct sim_review *review)
+{
+    const int64_t quorum = node->settings[KAFKA_SET_CONTROLLERS].low;
+    const int64_t ensemble = node->settings[KAFKA_SET_ZK_CONNECT].low;
+    const bool lacks_quorum = quorum < 0 && node->kind == &kafka_broker_kind;
+    if (ensemble >= 0 && sim_group_node(plan, (uint32_t)ensemble)->kind != &zookeeper_kind) {
+        review->refuse(review, "zookeeper.connect",
+                       "ConfigException: this must be a group of kind zookeeper");
+    } else if (node->settings[KAFKA_SET_ZK_MIGRATION].low && (ensemble < 0 || lacks_quorum)) {
+        review->refuse(review, "zookeeper.metadata.migration.enable",
+                       "ConfigException: a migration needs zookeeper.connect on brokers and "
+                       "controllers, and controller.quorum.bootstrap.servers on brokers");
+    } else if (ensemble >= 0 && lacks_quorum && node->settings[KAFKA_SET_ROLES].low >= 0) {
+        review->refuse(review, "process.roles",
+                       "ConfigException: process.roles selects KRaft mode, which needs "
+                       "controller.quorum.bootstrap.servers");
+    } else if (ensemble >= 0 && quorum >= 0 &&
+               kafka_value(sim_group_node(plan, (uint32_t)quorum), "zookeeper.connect") !=
+                   ensemble) {
+        review->refuse(
+            review, "zookeeper.connect",
+            "ConfigException: for a migration, the controllers need the same zookeeper.connect");
+    } else if (ensemble >= 0 && quorum >= 0 && kafka_release(version_of(node)) < 304) {
+        review->refuse(review, "kafka.version",
+                       "UNSUPPORTED_VERSION: the migration to KRaft needs Kafka 3.4");
+    }
+}
+
 static void review_control_plane(const struct sim_plan *plan, uint32_t group,
                                  struct sim_review *review)
 {
@@ -200,6 +231,7 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     const struct sim_plan_node *node = sim_group_node(plan, group);
     review_features(node, review);
     review_control_plane(plan, group, review);
+    review_migration(plan, node, review);
     kafka_review_topics(plan, group, review);
     if (kafka_value(node, "replica.fetch.wait.max.ms") >
         kafka_value(node, "replica.lag.time.max.ms")) {

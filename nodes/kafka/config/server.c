@@ -16,6 +16,14 @@ static const char *const selectors[] = {"org.apache.kafka.common.replica.LeaderS
                                         "org.apache.kafka.common.replica.RackAwareReplicaSelector",
                                         NULL};
 
+#include "nodes/zookeeper/protocol.h"
+
+#define KAFKA_ENSEMBLE(setting, text)                                                              \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = -1,           \
+        .protocol = &zk_protocol, .summary = text                                                  \
+    }
+
 const struct sim_setting kafka_server_settings[KAFKA_SET_COUNT] = {
     [KAFKA_SET_VERSION] = KAFKA_VERSION_SETTING,
 #define SETTING(symbol, type, ...) [symbol] = type(__VA_ARGS__),

@@ -1,6 +1,7 @@
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/checks/quorum.h"
 #include "nodes/kafka/common/settings.h"
+#include "nodes/kafka/zk/migration.h"
 
 static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
                                     [KAFKA_QUORUM_FOLLOWER] = "follower",
@@ -10,11 +11,14 @@ static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
                                     [KAFKA_RESIGNED] = "resigned",
                                     NULL};
 
+static const char *const migration_phases[] = {"none", "dual_write", "finalized", NULL};
+
 static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
     [KAFKA_CONTROLLER_ROLE] = {.name = "role", .values = roles},
     [KAFKA_CONTROLLER_EPOCH] = {.name = "term"},
     [KAFKA_CONTROLLER_VOTERS] = {.name = "voters"},
     [KAFKA_CONTROLLER_BROKERS] = {.name = "active_brokers"},
+    [KAFKA_CONTROLLER_MIGRATION] = {.name = "migration", .values = migration_phases},
     [KAFKA_CONTROLLER_OFFLINE] = {.name = "offline_partitions"},
     [KAFKA_CONTROLLER_UNDER_MIN_ISR] = {.name = "under_min_isr_partitions"}};
 
@@ -41,6 +45,10 @@ void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
                             const struct kafka_out *record)
 {
     assert(!record->full);
+    if (c->in_zookeeper) {
+        (void)kafka_image_apply(&c->image, env, 0, record->bytes, record->size);
+        return;
+    }
     if (kafka_quorum_append(&c->quorum, env, record->bytes, record->size) >= 0) {
         apply_until(c, env, c->quorum.log.end);
     }
@@ -56,7 +64,7 @@ void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, ui
                              uint32_t message, const struct kafka_out *out)
 {
     assert(!out->full);
-    if (c->quorum.hw >= c->quorum.log.end || !c->active) {
+    if (!c->in_zookeeper && (c->quorum.hw >= c->quorum.log.end || !c->active)) {
         send(env, node, message, out->bytes, out->size);
         return;
     }
@@ -139,6 +147,7 @@ static void publish(const struct kafka_controller *c, struct sim_env *env)
             p->leader >= 0 && kafka_set_size(p->isr) < kafka_effective_min_isr(&c->image, p);
     }
     sim_publish(env, KAFKA_CONTROLLER_BROKERS, kafka_set_size(kafka_active_brokers(&c->image)));
+    sim_publish(env, KAFKA_CONTROLLER_MIGRATION, c->image.migration);
     sim_publish(env, KAFKA_CONTROLLER_OFFLINE, offline);
     sim_publish(env, KAFKA_CONTROLLER_UNDER_MIN_ISR, refusing);
 }
@@ -156,6 +165,9 @@ static void settle(struct kafka_controller *c, struct sim_env *env)
         lose_office(c, env);
     }
     apply_until(c, env, c->active ? c->quorum.log.end : c->quorum.hw);
+    if (c->migration) {
+        kafka_migration_advance(c, env);
+    }
     settle_answers(c, env);
     if (c->applied != c->published) {
         c->published = c->applied;
@@ -243,7 +255,20 @@ static void boot(struct kafka_controller *c, struct sim_env *env)
         .bugs = c->bugs};
     c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);
     kafka_image_init(&c->image);
+    kafka_migration_boot(c, env);
     kafka_quorum_boot(&c->quorum, env, &config);
+}
+
+void kafka_controller_handle(struct kafka_controller *c, struct sim_env *env,
+                             const struct sim_event *event)
+{
+    if (event->kind == SIM_EVENT_MESSAGE && event->message_kind < KAFKA_MESSAGE_COUNT) {
+        broker_asks(c, env, event);
+    } else if (event->kind == SIM_EVENT_TIMER && c->active) {
+        timer_fired(c, env, event->timer - c->timers);
+    } else if (event->kind == SIM_EVENT_CONFIGURE && c->active) {
+        kafka_configure_topics(c, env);
+    }
 }
 
 static void controller_event(void *state, struct sim_env *env, const struct sim_event *event)
@@ -251,14 +276,9 @@ static void controller_event(void *state, struct sim_env *env, const struct sim_
     struct kafka_controller *c = state;
     if (event->kind == SIM_EVENT_BOOT) {
         boot(c, env);
-    } else if (!kafka_quorum_event(&c->quorum, env, event)) {
-        if (event->kind == SIM_EVENT_MESSAGE && event->message_kind < KAFKA_MESSAGE_COUNT) {
-            broker_asks(c, env, event);
-        } else if (event->kind == SIM_EVENT_TIMER && c->active) {
-            timer_fired(c, env, event->timer - c->timers);
-        } else if (event->kind == SIM_EVENT_CONFIGURE && c->active) {
-            kafka_configure_topics(c, env);
-        }
+    } else if (!(c->migration && kafka_migration_event(c, env, event)) &&
+               !kafka_quorum_event(&c->quorum, env, event)) {
+        kafka_controller_handle(c, env, event);
     }
     settle(c, env);
 }
@@ -286,5 +306,5 @@ const struct sim_node_kind kafka_controller_kind = {
     .check_count = 1,
     .bugs = kafka_controller_bugs,
     .bug_count = KAFKA_CONTROLLER_BUGS,
-    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
+    .protocols = (const struct sim_protocol *const[]){&kafka_protocol, &zk_protocol, NULL},
 };

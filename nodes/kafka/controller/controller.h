@@ -24,6 +24,7 @@ enum kafka_controller_fact {
     KAFKA_CONTROLLER_BROKERS,
     KAFKA_CONTROLLER_OFFLINE,
     KAFKA_CONTROLLER_UNDER_MIN_ISR,
+    KAFKA_CONTROLLER_MIGRATION,
     KAFKA_CONTROLLER_FACTS
 };
 
@@ -51,8 +52,11 @@ struct kafka_controller {
     int64_t applied;   /* The image has all records below this. */
     int64_t published; /* `applied` when the facts were last published. */
     bool active;
-    uint32_t wanted_topics; /* Bit set of enum kafka_own_topic: requested by a broker. */
-    uint32_t timers;        /* The first of its own. */
+    bool in_zookeeper; /* Part of a broker; zk/controller.c stores its image and sends its answers.
+                        */
+    struct kafka_migration *migration; /* NULL without zookeeper.connect. */
+    uint32_t wanted_topics;            /* Bit set of enum kafka_own_topic: requested by a broker. */
+    uint32_t timers;                   /* The first of its own. */
     uint64_t contact_ns[KAFKA_BROKERS_MAX]; /* Last heartbeats; 0: none. */
     struct kafka_deferred *deferred;
     uint32_t deferred_count;
@@ -65,6 +69,9 @@ extern const struct sim_node_kind kafka_controller_kind;
 
 #define KAFKA_ANSWER_BYTES 8192
 
+/* Handle a broker's request, a timer, or a change of the settings. */
+void kafka_controller_handle(struct kafka_controller *c, struct sim_env *env,
+                             const struct sim_event *event);
 /* Append a record and apply it. */
 void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
                             const struct kafka_out *record);
@@ -81,6 +88,9 @@ void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
 
 void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                            const struct kafka_partition_info *partition);
+/* Set the ISR of a partition to `target`, and elect a leader if it needs one. */
+void kafka_change_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                            kafka_set target, kafka_set lossy, enum kafka_election election);
 /* Begin a reassignment. */
 void kafka_move_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                           const struct kafka_assignment *target);

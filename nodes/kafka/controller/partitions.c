@@ -27,8 +27,8 @@ static bool has_elr(const struct kafka_controller *c, const struct sim_env *env)
 }
 
 /* Set the ISR of a partition, and elect a leader if it needs one. */
-static void change(struct kafka_controller *c, struct sim_env *env, uint32_t number,
-                   kafka_set target, kafka_set lossy, enum kafka_election election)
+void kafka_change_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
+                            kafka_set target, kafka_set lossy, enum kafka_election election)
 {
     struct kafka_partition_info partition = c->image.partitions[number];
     const bool unclean = c->image.topics[partition.topic].unclean;
@@ -55,7 +55,7 @@ static void elect(struct kafka_controller *c, struct sim_env *env, uint32_t numb
                             ? p->leader >= 0 && p->leader != p->replicas[0]
                             : p->leader < 0 && (forced || c->image.topics[p->topic].unclean);
     if (wanted) {
-        change(c, env, number, p->isr, 0, election);
+        kafka_change_partition(c, env, number, p->isr, 0, election);
     }
 }
 
@@ -87,7 +87,7 @@ void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         const struct kafka_partition_info *p = &c->image.partitions[i];
         if ((p->isr & gone) || (p->elr & lost)) {
-            change(c, env, i, p->isr & ~gone, lost, KAFKA_ELECT_ANY);
+            kafka_change_partition(c, env, i, p->isr & ~gone, lost, KAFKA_ELECT_ANY);
         }
     }
 }
@@ -96,7 +96,7 @@ void kafka_broker_back(struct kafka_controller *c, struct sim_env *env)
 {
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         if (c->image.partitions[i].leader < 0) {
-            change(c, env, i, c->image.partitions[i].isr, 0, KAFKA_ELECT_ANY);
+            kafka_change_partition(c, env, i, c->image.partitions[i].isr, 0, KAFKA_ELECT_ANY);
         }
     }
 }
@@ -133,7 +133,7 @@ static enum kafka_error alter(struct kafka_controller *c, struct sim_env *env, u
         recovered.partition_epoch++;
         kafka_write_partition(c, env, number, &recovered);
     }
-    change(c, env, number, alter->isr, 0, KAFKA_ELECT_ANY);
+    kafka_change_partition(c, env, number, alter->isr, 0, KAFKA_ELECT_ANY);
     return c->image.partitions[number].leader == (int32_t)alter->sender ? KAFKA_NONE
                                                                         : KAFKA_NEW_LEADER_ELECTED;
 }
@@ -182,7 +182,7 @@ void kafka_move_partition(struct kafka_controller *c, struct sim_env *env, uint3
     struct kafka_partition_info p = c->image.partitions[number];
     if (kafka_reassign(&p, target)) {
         kafka_write_partition(c, env, number, &p);
-        change(c, env, number, p.isr, 0, KAFKA_ELECT_ANY); /* It may be complete. */
+        kafka_change_partition(c, env, number, p.isr, 0, KAFKA_ELECT_ANY); /* It may be complete. */
     }
 }
 

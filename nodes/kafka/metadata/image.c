@@ -59,6 +59,13 @@ void kafka_record_broker(struct kafka_out *out, uint32_t broker,
     kafka_put32(out, (int32_t)info->rack);
 }
 
+void kafka_record_migration(struct kafka_out *out, enum kafka_migration_phase phase)
+{
+    kafka_put32(out, KAFKA_RECORD_MIGRATION);
+    kafka_put32(out, 0);
+    kafka_put32(out, (int32_t)phase);
+}
+
 void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic)
 {
     kafka_put32(out, KAFKA_RECORD_TOPIC);
@@ -134,14 +141,8 @@ static void apply_topic(struct kafka_image *image, struct sim_env *env, uint32_t
     image->topic_count = number >= image->topic_count ? number + 1 : image->topic_count;
 }
 
-static void apply_partition(struct kafka_image *image, struct sim_env *env, uint32_t number,
-                            struct kafka_in *in)
+void kafka_partition_read(struct kafka_in *in, struct kafka_partition_info *p)
 {
-    if (!kafka_grow(env, &image->partitions, &image->partition_capacity, number,
-                    sizeof *image->partitions)) {
-        return;
-    }
-    struct kafka_partition_info *p = &image->partitions[number];
     p->topic = (uint32_t)kafka_take32(in);
     p->replica_count = (uint32_t)kafka_take32(in);
     const uint8_t *replicas = kafka_take_bytes(in, KAFKA_REPLICAS_MAX);
@@ -157,6 +158,16 @@ static void apply_partition(struct kafka_image *image, struct sim_env *env, uint
     p->recovering = kafka_take32(in) != 0;
     p->adding = (kafka_set)kafka_take64(in);
     p->removing = (kafka_set)kafka_take64(in);
+}
+
+static void apply_partition(struct kafka_image *image, struct sim_env *env, uint32_t number,
+                            struct kafka_in *in)
+{
+    if (!kafka_grow(env, &image->partitions, &image->partition_capacity, number,
+                    sizeof *image->partitions)) {
+        return;
+    }
+    kafka_partition_read(in, &image->partitions[number]);
     image->partition_count = number >= image->partition_count ? number + 1 : image->partition_count;
 }
 
@@ -169,6 +180,9 @@ struct kafka_change kafka_image_apply(struct kafka_image *image, struct sim_env 
     switch (change.record) {
     case KAFKA_RECORD_BROKER:
         change.registers = apply_broker(image, offset, change.number, &in);
+        break;
+    case KAFKA_RECORD_MIGRATION:
+        image->migration = (uint32_t)kafka_take32(&in);
         break;
     case KAFKA_RECORD_TOPIC:
         apply_topic(image, env, change.number, &in);

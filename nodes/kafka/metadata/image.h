@@ -100,7 +100,10 @@ struct kafka_partition_info {
     bool recovering; /* Since an unclean election, until the leader confirms its ISR (KIP-704). */
 };
 
+enum kafka_migration_phase { KAFKA_NOT_MIGRATED, KAFKA_DUAL_WRITE, KAFKA_MIGRATED };
+
 struct kafka_image {
+    uint32_t migration; /* From ZooKeeper: enum kafka_migration_phase. */
     struct kafka_broker_info brokers[KAFKA_BROKERS_MAX];
     struct kafka_topic *topics;
     uint32_t topic_count;
@@ -118,6 +121,7 @@ enum kafka_record {
     KAFKA_RECORD_BROKER,        /* RegisterBroker and BrokerRegistrationChange. */
     KAFKA_RECORD_TOPIC,
     KAFKA_RECORD_PARTITION, /* Partition and PartitionChange: all of its new state. */
+    KAFKA_RECORD_MIGRATION, /* ZkMigrationState */
 };
 
 #define KAFKA_RECORD_BYTES 384 /* At most. */
@@ -142,9 +146,13 @@ void kafka_record_leader_change(struct kafka_out *out, int32_t controller);
 /* `registers`: its epoch is to be the offset of this record. */
 void kafka_record_broker(struct kafka_out *out, uint32_t broker,
                          const struct kafka_broker_info *info, bool registers);
+void kafka_record_migration(struct kafka_out *out, enum kafka_migration_phase phase);
 void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic);
 void kafka_record_partition(struct kafka_out *out, uint32_t number,
                             const struct kafka_partition_info *partition);
+
+/* Read a partition's record, after its type and number. */
+void kafka_partition_read(struct kafka_in *in, struct kafka_partition_info *p);
 
 /* ---- Queries ------------------------------------------------------------------------------- */
 
