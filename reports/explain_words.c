@@ -202,12 +202,31 @@ static void say_trigger(const struct explain *e, size_t at, struct explain_line 
     }
 }
 
-static void tell_fact(const struct explain *e, size_t at, const char *separator,
+/* The words before a fact's new value. `ending` is that of the verb: "s", or "" for the plural. */
+static void say_verb(const char *fact, const char *ending, struct explain_line *line)
+{
+    static const char *const conventional[][3] = {
+        {"role", "become", ""},
+        {"state", "become", ""},
+        {"term", "enter", "term "},
+        {"commit", "commit", "up to "},
+        {"last", "hold", "entries up to "},
+    };
+    for (size_t i = 0; i < sizeof conventional / sizeof *conventional; i++) {
+        if (strcmp(fact, conventional[i][0]) == 0) {
+            say(line, "%s%s %s", conventional[i][1], ending, conventional[i][2]);
+            return;
+        }
+    }
+    say(line, "set%s %s to ", ending, fact);
+}
+
+static void tell_fact(const struct explain *e, size_t at, const char *ending,
                       struct explain_line *line)
 {
     const struct sim_record *r = &e->records[at].record;
     const struct sim_fact *fact = &kind_of(e, r->node)->facts[r->detail];
-    say(line, "%s%s ", separator, fact->name);
+    say_verb(fact->name, ending, line);
     say_value(e, line, r->node, fact, r->a);
     const size_t trigger = e->records[at].trigger;
     if (trigger != EXPLAIN_NONE && e->records[trigger].record.kind == SIM_REC_BOOT) {
@@ -221,12 +240,12 @@ static void tell_fact(const struct explain *e, size_t at, const char *separator,
 
 /* Describe all facts that one event changed. If one of them is a named fact, such as a role, it
  * gives the cause, which may be several messages. */
-static void tell_facts(const struct explain *e, size_t at, struct explain_line *line)
+static void tell_facts(const struct explain *e, size_t at, const char *ending,
+                       struct explain_line *line)
 {
     const uint32_t node = e->records[at].record.node;
     const struct sim_node_kind *kind = kind_of(e, node);
     size_t told = at;
-    say(line, "%s: ", node_name(e, node));
     for (size_t i = at; i < e->count; i++) {
         const struct explain_record *r = &e->records[i];
         if (r->record.node != node) {
@@ -236,27 +255,30 @@ static void tell_facts(const struct explain *e, size_t at, struct explain_line *
             break;
         }
         if (explain_is_fact_told(e, i)) {
-            tell_fact(e, i, i == at ? "" : ", ", line);
+            say(line, i == at ? " " : ", ");
+            tell_fact(e, i, ending, line);
             told = explain_is_named(&kind->facts[r->record.detail]) ? i : told;
         }
     }
     say_trigger(e, told, line);
 }
 
-/* "n1: term 2, on request_vote from n3" and the same of n2 are "n1, n2: term 2, ...". */
-static bool join_same(const struct explain *e, size_t at, struct explain_line *line)
+/* "n1 enters term 2, on request_vote from n3" and the same of n2 are "n1, n2 enter term 2, ...". */
+static bool join_same(const struct explain *e, size_t before, size_t at, struct explain_line *line)
 {
-    struct explain_line other;
-    explain_tell(e, at, &other);
-    const char *rest = strstr(line->words, ": ");
-    const char *other_rest = strstr(other.words, ": ");
-    if (!rest || !other_rest || strcmp(rest, other_rest) != 0) {
+    struct explain_line earlier = {.words = ""};
+    struct explain_line own = {.words = ""};
+    tell_facts(e, before, "", &earlier);
+    tell_facts(e, at, "", &own);
+    char *names_end = strchr(line->words, ' ');
+    while (names_end && names_end[-1] == ',') {
+        names_end = strchr(names_end + 1, ' ');
+    }
+    if (!names_end || strcmp(earlier.words, own.words) != 0) {
         return false;
     }
-    const struct explain_line old = *line;
-    (void)snprintf(line->words, sizeof line->words, "%.*s, %s%s", (int)(rest - line->words),
-                   old.words, node_name(e, e->records[at].record.node),
-                   old.words + (rest - line->words));
+    *names_end = '\0';
+    say(line, ", %s%s", node_name(e, e->records[at].record.node), own.words);
     return true;
 }
 
@@ -269,7 +291,7 @@ bool explain_join(const struct explain *e, size_t before, size_t at, struct expl
         return false;
     }
     if (a->kind == SIM_REC_FACT) {
-        return join_same(e, at, line);
+        return join_same(e, before, at, line);
     }
     if (a->kind != SIM_REC_FAULT || b->kind != SIM_REC_FAULT || a->a != b->a || a->b != b->b) {
         return false;
@@ -359,10 +381,11 @@ void explain_tell(const struct explain *e, size_t at, struct explain_line *line)
     *line = (struct explain_line){.time_ns = r->time_ns, .event = r->sequence, .node = r->node};
     switch (r->kind) {
     case SIM_REC_FACT:
-        tell_facts(e, at, line);
+        say(line, "%s", name);
+        tell_facts(e, at, "s", line);
         break;
     case SIM_REC_BOOT:
-        say(line, r->time_ns ? "%s starts again" : "%s starts", name);
+        say(line, r->a > 1 ? "%s starts again" : "%s starts", name);
         break;
     case SIM_REC_CRASH:
         say(line, "%s crashes and loses %" PRIu64 " unsynced record%s", name, r->b,

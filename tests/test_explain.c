@@ -77,7 +77,7 @@ Test(explain, names_the_votes_that_made_a_leader)
             count = 0;
         }
         for (size_t i = 0; i < count; i++) {
-            const char *leader = strstr(lines[i].words, "role leader");
+            const char *leader = strstr(lines[i].words, "becomes leader");
             const char *votes = leader ? strstr(leader, "on request_vote_reply from ") : NULL;
             named |= votes && strchr(votes, ',');
         }
@@ -103,9 +103,9 @@ Test(explain, tells_why_a_cluster_is_stuck)
     bool disk = false;
     bool several = false;
     for (size_t i = 0; i < count; i++) {
-        leader |= strstr(lines[i].words, "role leader (was candidate)") != NULL;
+        leader |= strstr(lines[i].words, "becomes leader (was candidate)") != NULL;
         disk |= strstr(lines[i].words, "fault disk begins") != NULL;
-        several |= strstr(lines[i].words, "n2, n3: leader n1 (was none)") == lines[i].words;
+        several |= strstr(lines[i].words, "n2, n3 set leader to n1 (was none)") == lines[i].words;
     }
     cr_expect(leader);
     cr_expect(disk);
@@ -226,8 +226,8 @@ Test(explain, tells_that_a_number_went_back)
         publish(explain, 0, TERM, terms[i - 1], terms[i]);
     }
     violate(explain, SIM_CHECK_TERM_MONOTONIC, 0);
-    static const char *const words[] = {"n1: term 4 (from 1)", "n1: term 1 (was 4)",
-                                        "n1: term 4 (was 1)", "term_monotonic is violated"};
+    static const char *const words[] = {"n1 enters term 4 (from 1)", "n1 enters term 1 (was 4)",
+                                        "n1 enters term 4 (was 1)", "term_monotonic is violated"};
     expect_lines(explain, words, 4);
     explain_free(explain);
     unload();
@@ -244,7 +244,8 @@ Test(explain, tells_of_every_node_that_the_violation_names)
     publish(explain, 0, TERM, 0, 1);
     violate(explain, SIM_CHECK_LOG_MATCHING, 0);
     explain_witness(explain, "n1 has another entry than n2 at index 5");
-    static const char *const words[] = {"n2: term 2", "n1: term 1", "log_matching is violated"};
+    static const char *const words[] = {"n2 enters term 2", "n1 enters term 1",
+                                        "log_matching is violated"};
     expect_lines(explain, words, 3);
     explain_free(explain);
     unload();

@@ -4,8 +4,8 @@
 
 #include "scenarios/commands/result_json.h"
 #include "scenarios/commands/story.h"
-#include "sim/world/inspect.h"
 
+#define WRITES_MAX 300000  /* Of load generators, whose batches take few events. */
 #define PARTITIONS_MAX 256 /* The leaders of further partitions are not drawn. */
 
 struct page_leader {
@@ -77,6 +77,31 @@ static void note_changes(struct page_capture *c)
     c->changed = c->cuts_changed = false;
 }
 
+static bool has(const uint64_t *set, uint32_t node)
+{
+    return set && (set[node / 64] >> (node % 64) & 1);
+}
+
+/* The smaller side of a partition; NULL unless it names two sides. */
+static cJSON *smaller_side(const struct page_capture *c, const struct sim_fault_at_hand *at)
+{
+    const bool halves = at->fault->shape == SIM_CUT_HALVES || at->fault->shape == SIM_CUT_BRIDGE;
+    if (at->fault->kind != SIM_FAULT_PARTITION || (!halves && !at->peers)) {
+        return NULL;
+    }
+    int sides[2][SIM_NODES_MAX];
+    int counts[2] = {0, 0};
+    for (uint32_t side = 0; side < 2; side++) {
+        for (uint32_t node = 0; node < c->node_count; node++) {
+            if (halves ? at->places[node] == side : has(side ? at->peers : at->targets, node)) {
+                sides[side][counts[side]++] = (int)node;
+            }
+        }
+    }
+    const int smaller = counts[1] < counts[0];
+    return cJSON_CreateIntArray(sides[smaller], counts[smaller]);
+}
+
 /* A fault has a record for each target; the first one gets the words. */
 static void note_fault(struct page_capture *c, const struct sim_record *r)
 {
@@ -89,6 +114,7 @@ static void note_fault(struct page_capture *c, const struct sim_record *r)
         cJSON *note = cJSON_CreateObject();
         result_json_u64(note, "event", r->sequence);
         cJSON_AddStringToObject(note, "text", words);
+        cJSON_AddItemToObject(note, "side", smaller_side(c, &at_hand));
         page_trace_append(&c->trace, "faultTexts", note);
     }
     c->last_fault = *r;
@@ -129,10 +155,38 @@ static void collect(void *context, const struct sim_record *r)
     }
 }
 
+/* Such a write has no events of its own, which its sequence number 0 says. */
+static void collect_write(void *context, uint32_t node, enum sim_load_outcome outcome,
+                          uint64_t latency_ns, uint32_t attempts)
+{
+    static const uint32_t outcomes[] = {[SIM_LOAD_ACKED] = SIM_OUTCOME_OK,
+                                        [SIM_LOAD_SENT] = SIM_OUTCOME_OK,
+                                        [SIM_LOAD_FAILED] = SIM_OUTCOME_FAIL,
+                                        [SIM_LOAD_IN_DOUBT] = SIM_OUTCOME_INFO};
+    struct page_capture *c = context;
+    if (c->trace.operation_count == WRITES_MAX) {
+        return;
+    }
+    const uint64_t now_ns = sim_world_now_ns(c->world);
+    const uint64_t begin_ns = latency_ns < now_ns ? now_ns - latency_ns : 0;
+    const struct sim_history_row row = {.operation.client = node,
+                                        .due_ns = begin_ns,
+                                        .invoke_ns = begin_ns,
+                                        .return_ns = now_ns,
+                                        .server = SIM_NOBODY,
+                                        .attempts = attempts,
+                                        .outcome = outcomes[outcome]};
+    page_trace_add_operation(&c->trace, &row, false, 0, "write");
+    if (c->trace.operation_count == WRITES_MAX) {
+        result_json_u64(c->trace.head, "writesEndNs", now_ns);
+    }
+}
+
 bool page_capture_init(struct page_capture *c, const struct sim_world *world)
 {
     const struct sim_plan *plan = sim_world_plan(world);
     *c = (struct page_capture){.sink = {.context = c, .kinds = UINT32_MAX, .record = collect},
+                               .load_sink = {.context = c, .ended = collect_write},
                                .world = world,
                                .node_count = plan->node_count,
                                .sample_stride = 1};

@@ -4,7 +4,7 @@
 #define SCENARIOS_PAGE_CAPTURE_H
 
 #include "scenarios/page/trace.h"
-#include "sim/world/world.h"
+#include "sim/world/inspect.h"
 
 #define PAGE_SAMPLES_MAX 512
 
@@ -14,7 +14,8 @@ struct page_sample {
 };
 
 struct page_capture {
-    struct sim_sink sink; /* To give to the world. */
+    struct sim_sink sink; /* To give to the world, like the next. */
+    struct sim_load_sink load_sink;
     struct page_trace trace;
     const struct sim_world *world;
     struct sim_record last_fault;

@@ -132,6 +132,7 @@ void page_describe_plan(cJSON *head, const struct scenario *scenario, const stru
         cJSON *row = add_named_row(nodes, node->name);
         cJSON_AddStringToObject(row, "zone", plan->zones[node->zone].name);
         cJSON_AddNumberToObject(row, "group", node->group + (node->kind ? 0 : plan->group_count));
+        cJSON_AddBoolToObject(row, "client", !node->kind || node->kind->generates_load);
         cJSON_AddNumberToObject(row, "offsetNs", (double)own->wall_ahead_ns);
         cJSON_AddNumberToObject(row, "driftPpb", own->drift_ppb);
     }

@@ -77,7 +77,7 @@ static void add_operations(struct page_trace *trace, const struct sim_world *wor
 {
     size_t count;
     const struct sim_history_row *rows = sim_world_history(world, &count);
-    bool *stale = calloc(count + 1, sizeof *stale);
+    uint64_t *stale = calloc(count + 1, sizeof *stale);
     if (!stale) {
         trace->operations.out_of_memory = true;
         return;
@@ -175,6 +175,7 @@ void page_describe_causes(cJSON *violation, struct explain *explain)
         uint64_t events[DELIVERIES_MAX];
         cJSON *row = page_add_row(causes);
         cJSON_AddNumberToObject(row, "timeNs", (double)lines[i].time_ns);
+        result_json_u64(row, "event", lines[i].event);
         cJSON_AddNumberToObject(row, "node", (int32_t)lines[i].node);
         cJSON_AddStringToObject(row, "text", lines[i].words);
         cJSON *deliveries = cJSON_AddArrayToObject(row, "deliveries");

@@ -1,13 +1,13 @@
 # The C side of the page: README.md.
+page_hot = files('capture.c', 'trace.c') # They handle every event.
 scenarios_sources += files(
-  'capture.c',
   'describe_logs.c',
   'describe_plan.c',
   'describe_run.c',
   'session.c',
-  'trace.c',
 )
 if not get_option('core_only')
+  scenarios_sources += page_hot
   scenarios_sources += files('embed.c', 'html.c', 'page_command.c', 'recorded.c', 'report_command.c')
   subdir_done()
 endif
@@ -32,14 +32,32 @@ page_shared = files(
 )
 page_cjson = static_library('cjson', get_option('page_cjson') / 'cjson/cJSON.c', c_args: '-w')
 
+# The path of an event is compiled for speed, and all else for size.
+page_cold = []
+foreach source : sim_sources + nodes_sources
+  folder = '@0@'.format(source).split('/')[1]
+  if folder in ['base', 'check', 'disk', 'net', 'raft', 'world']
+    page_hot += source
+  else
+    page_cold += source
+  endif
+endforeach
+page_args = ['-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')]
+page_libraries = [
+  static_library('hot', page_hot, c_args: page_args + '-fno-unroll-loops',
+    override_options: ['optimization=2'], include_directories: root_inc),
+  static_library('cold', page_cold, c_args: nodes_args, include_directories: root_inc),
+  page_cjson,
+]
+
 # It links objects, because wasm-ld refuses the options that Meson puts around static libraries.
 page_objects = []
-foreach library : [sim_lib, nodes_lib, page_cjson]
+foreach library : page_libraries
   page_objects += library.extract_all_objects(recursive: true)
 endforeach
 executable('simulator', 'module.c', 'platform.c', scenarios_sources, page_shared, scenario_data,
   name_suffix: 'wasm', objects: page_objects, include_directories: root_inc,
-  c_args: ['-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')],
+  c_args: page_args,
   link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
               '-Wl,--max-memory=2147483648'])
 

@@ -148,8 +148,8 @@ static void add_operation(void *trace, sqlite3_stmt *row)
         .attempts = (uint32_t)number_at(row, 7),
         .outcome = (uint32_t)number_at(row, 8)};
     const char *text = (const char *)sqlite3_column_text(row, 9);
-    page_trace_add_operation(trace, &operation, sim_function_reads((uint32_t)number_at(row, 2)),
-                             false, text ? text : "");
+    page_trace_add_operation(trace, &operation, sim_function_reads((uint32_t)number_at(row, 2)), 0,
+                             text ? text : "");
 }
 
 bool page_trace_of_recording(struct page_trace *trace, struct reading *reading)
@@ -174,20 +174,18 @@ static const char scenario_sql[] =
     "select scenario_file file, scenario_text text, (select json_group_array(assignment) "
     "  from (select assignment from scenario_set order by position)) 'sets*' from recording";
 
-/* A row for each seed of each cell. Verdicts and measures are objects by the ids of their names.
+/* A row for each seed of each cell. Verdicts and measures are indexed by the ids of their names.
  * The first seeds are a fair sample of a larger study. */
 #define SEEDS_MAX "20000"
 
-static const char sweep_sql[] = "select 0 cell, printf('%u', r.seed) seed, met 'met?', "
-                                "  (select json_group_object('' || check_id, verdict_id) from "
-                                "verdict where seed = r.seed) 'verdicts*', "
-                                "  (select json_group_object('' || metric_id, value) from metric "
-                                "where seed = r.seed) 'measures*' "
-                                "from run r order by r.seed limit " SEEDS_MAX;
+static const char sweep_sql[] =
+    "select 0 cell, printf('%u', r.seed) seed, met 'met?', coalesce(vector, '[]') 'measures*', "
+    "  (select json_group_object('' || check_id, verdict_id) "
+    "   from verdict where seed = r.seed) 'verdicts*' "
+    "from run r left join measured using (seed) order by r.seed limit " SEEDS_MAX;
 
-static const char lab_sql[] =
-    "select cell, printf('%u', m.seed) seed, json_group_object('' || metric_id, value) 'measures*' "
-    "from cell_metric m group by m.seed, cell order by m.seed, cell limit " SEEDS_MAX;
+static const char lab_sql[] = "select cell, printf('%u', m.seed) seed, vector 'measures*' "
+                              "from cell_measured m order by m.seed, cell limit " SEEDS_MAX;
 
 bool page_study_of_recording(cJSON *entry, struct reading *reading)
 {
@@ -196,7 +194,7 @@ bool page_study_of_recording(cJSON *entry, struct reading *reading)
     return add_query(reading, entry, NULL, scenario_sql) &&
            add_query(reading, study, NULL,
                      "select (select count(*) from run) + count(*) runCount "
-                     "from (select distinct cell, seed from cell_metric)") &&
+                     "from cell_measured") &&
            add_query(reading, study, "names", "select what, id, text from name") &&
            add_query(reading, study, "settings", "select cell, setting, value from cell") &&
            add_query(reading, study, "runs", lab ? lab_sql : sweep_sql);

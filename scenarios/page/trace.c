@@ -67,7 +67,7 @@ void page_trace_add_event(struct page_trace *trace, const struct sim_record *r, 
 }
 
 void page_trace_add_operation(struct page_trace *trace, const struct sim_history_row *row,
-                              bool reads, bool stale, const char *text)
+                              bool reads, uint64_t stale_ns, const char *text)
 {
     const uint64_t numbers[] = {sim_session_node(row->operation.client),
                                 row->server + 1,
@@ -77,7 +77,8 @@ void page_trace_add_operation(struct page_trace *trace, const struct sim_history
                                                             : row->return_ns - row->invoke_ns + 1,
                                 row->outcome,
                                 row->attempts,
-                                reads + 2u * stale,
+                                reads,
+                                stale_ns,
                                 row->operation.sequence};
     put_numbers(&trace->operations, numbers, sizeof numbers / sizeof *numbers);
     put_counted(&trace->operations, strlen(text), text, strlen(text));

@@ -5,7 +5,7 @@
  *     event      = kind + 32 if periodic, time since the last event, node + 1, peer + 1, detail,
  *                  size, a, b                                          (struct sim_record)
  *     operation  = client, server + 1, invoke, invoke - due, return - invoke + 1 or 0, outcome,
- *                  attempts, 1 if it reads + 2 if stale, sequence, text
+ *                  attempts, 1 if it reads, age if it is stale, sequence, text
  *     text       = length, bytes
  *
  * Numbers are unsigned LEB128; a and b are zigzag-encoded. Digests are 0, because they do not
@@ -39,7 +39,7 @@ struct page_trace { /* All zero is empty. */
 
 void page_trace_add_event(struct page_trace *trace, const struct sim_record *record, bool periodic);
 void page_trace_add_operation(struct page_trace *trace, const struct sim_history_row *row,
-                              bool reads, bool stale, const char *text);
+                              bool reads, uint64_t stale_ns, const char *text);
 /* Add an element to an array of the head, which is created if it is missing. */
 void page_trace_append(struct page_trace *trace, const char *array, cJSON *element);
 

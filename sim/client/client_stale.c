@@ -97,19 +97,22 @@ static void add_write(struct stale *s, uint32_t number)
     r->all = r->current = number;
 }
 
-/* How stale a stale read is, in time and in versions (Bailis et al., VLDB 2012, section 3). */
-static void measure_read(const struct stale *s, const struct sim_history_row *read,
-                         struct sim_metrics *metrics)
+/* How stale a stale read is, in time and in versions (Bailis et al., VLDB 2012, section 3). Returns
+ * the time, at least 1. */
+static uint64_t measure_read(const struct stale *s, const struct sim_history_row *read,
+                             struct sim_metrics *metrics)
 {
     const struct sim_history_row *rows = s->world->history;
     const uint32_t newest = find(s, read->group, read->operation.key)->all;
     const uint32_t seen = write_of(s, newest, s->next, read->result);
     uint64_t missed = 0;
+    uint64_t oldest_ns = 1;
     for (uint32_t w = newest; w != seen; w = s->next[w - 1]) {
         if (has_returned(s, w, read->invoke_event) &&
             (!seen || has_returned(s, seen, rows[w - 1].invoke_event))) {
             const uint64_t age_ns = read->invoke_ns - rows[w - 1].return_ns;
             missed++;
+            oldest_ns = age_ns > oldest_ns ? age_ns : oldest_ns;
             if (age_ns > metrics->t_visibility_max_ns) {
                 metrics->t_visibility_max_ns = age_ns;
             }
@@ -118,9 +121,10 @@ static void measure_read(const struct stale *s, const struct sim_history_row *re
     metrics->stale_reads++;
     metrics->k_staleness_max =
         missed > metrics->k_staleness_max ? missed : metrics->k_staleness_max;
+    return oldest_ns;
 }
 
-static void measure_all(struct stale *s, struct sim_metrics *metrics, bool *marks)
+static void measure_all(struct stale *s, struct sim_metrics *metrics, uint64_t *ages_ns)
 {
     uint64_t reads = 0;
     for (size_t i = 0; i < s->world->history_count; i++) {
@@ -129,11 +133,11 @@ static void measure_all(struct stale *s, struct sim_metrics *metrics, bool *mark
         if (function == SIM_READ && row->outcome == SIM_OUTCOME_OK) {
             const bool stale = is_stale(s, row);
             reads++;
-            if (marks) {
-                marks[i] = stale;
-            }
             if (stale) {
-                measure_read(s, row, metrics);
+                const uint64_t age_ns = measure_read(s, row, metrics);
+                if (ages_ns) {
+                    ages_ns[i] = age_ns;
+                }
             }
         } else if ((function == SIM_WRITE || function == SIM_CAS) &&
                    row->outcome != SIM_OUTCOME_FAIL) {
@@ -147,7 +151,7 @@ static void measure_all(struct stale *s, struct sim_metrics *metrics, bool *mark
 /* Uses temporary memory from the heap, so that snapshots of the world do not grow. Measures nothing
  * if there is none. */
 static void find_stale_reads(const struct sim_world *world, struct sim_metrics *metrics,
-                             bool *marks)
+                             uint64_t *ages_ns)
 {
     struct stale s = {.world = world, .capacity = 64};
     while (s.capacity < 2 * world->history_count) {
@@ -157,7 +161,7 @@ static void find_stale_reads(const struct sim_world *world, struct sim_metrics *
     s.next_current = calloc(world->history_count + 1, sizeof *s.next_current);
     s.next = calloc(world->history_count + 1, sizeof *s.next);
     if (s.registers && s.next_current && s.next) {
-        measure_all(&s, metrics, marks);
+        measure_all(&s, metrics, ages_ns);
     }
     free(s.registers);
     free(s.next_current);
@@ -169,7 +173,7 @@ void sim_client_measure_staleness(struct sim_world *world)
     find_stale_reads(world, &world->metrics, NULL);
 }
 
-void sim_inspect_stale_reads(const struct sim_world *world, bool *stale)
+void sim_inspect_stale_reads(const struct sim_world *world, uint64_t *ages_ns)
 {
-    find_stale_reads(world, &(struct sim_metrics){0}, stale);
+    find_stale_reads(world, &(struct sim_metrics){0}, ages_ns);
 }

@@ -1,5 +1,6 @@
 #include "sim/client/load.h"
 #include "sim/client/client_internal.h"
+#include "sim/world/inspect.h"
 
 static struct sim_asker asker_of(const struct sim_env *env)
 {
@@ -31,6 +32,10 @@ void sim_load_end(struct sim_env *env, enum sim_load_outcome outcome, uint64_t l
                                    : ok                      ? SIM_ENDED_SENT
                                                              : SIM_ENDED_UNANSWERED;
     sim_client_service_ended(env->world, asker_of(env), ending, latency_ns);
+    const struct sim_load_sink *sink = env->world->load_sink;
+    if (sink) {
+        sink->ended(sink->context, env->id, outcome, latency_ns, attempts);
+    }
 }
 
 void sim_load_forget(struct sim_env *env)

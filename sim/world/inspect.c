@@ -7,6 +7,11 @@ void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink)
     world->trace.sink = sink;
 }
 
+void sim_world_set_load_sink(struct sim_world *world, const struct sim_load_sink *sink)
+{
+    world->load_sink = sink;
+}
+
 static bool has_partitions(const struct sim_env *env)
 {
     return env->kind->drawing && env->kind->drawing->partition;

@@ -2,11 +2,20 @@
 #ifndef SIM_INSPECT_H
 #define SIM_INSPECT_H
 
+#include "sim/client/load.h"
 #include "sim/drawing.h"
 #include "sim/world/world.h"
 
 /* Replace the sink; NULL: none. A snapshot restores the sink that it was taken with. */
 void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink);
+
+/* Hears of each sim_load_end(), which leaves no record. It must outlive the world. */
+struct sim_load_sink {
+    void *context;
+    void (*ended)(void *context, uint32_t node, enum sim_load_outcome outcome, uint64_t latency_ns,
+                  uint32_t attempts);
+};
+void sim_world_set_load_sink(struct sim_world *world, const struct sim_load_sink *sink);
 
 /* Logs are numbered below this count, which is 0 while the node is down. */
 uint32_t sim_inspect_log_count(const struct sim_world *world, uint32_t node);
@@ -27,7 +36,8 @@ uint64_t sim_inspect_cost_nano_dollars(const struct sim_world *world);
  * answer such a message? */
 bool sim_inspect_is_periodic(const struct sim_world *world);
 
-/* Set the element of each row of the history that the measure stale_reads counts. */
-void sim_inspect_stale_reads(const struct sim_world *world, bool *stale);
+/* For each row of the history that the measure stale_reads counts, set its element to the time for
+ * which the value had been overwritten, at least 1. */
+void sim_inspect_stale_reads(const struct sim_world *world, uint64_t *ages_ns);
 
 #endif

@@ -249,6 +249,7 @@ struct sim_world {
     size_t wait_count;
     uint32_t wait_zones;     /* Number of zones; 0 if all clients are in one. */
     uint32_t wait_workloads; /* Number of workloads; 0 if each has a group of its own. */
+    const struct sim_load_sink *load_sink; /* inspect.h; NULL: none. */
     struct sim_outage *outages;
     size_t outage_count;
     size_t outage_capacity;

@@ -30,7 +30,7 @@ export async function createEngine(host: Host): Promise<Engine> {
   return new PageEngine(host, JSON.parse(manifest));
 }
 
-function noticesOf(entry: ManifestEntry, { result }: RunData): string[] {
+function noticesOf(entry: ManifestEntry, result: RawResult): string[] {
   if (!entry.hash || entry.hash === result.hash) return entry.notices;
   return [
     ...entry.notices,
@@ -67,7 +67,7 @@ class PageEngine implements Engine {
       const { data, raw } = job
         ? await remote.call('run', job, options)
         : await remote.call('read', this.host.block(own?.trace ?? ''), options);
-      if (own) data.notices.push(...noticesOf(own, data));
+      if (own) data.notices.push(...noticesOf(own, raw));
       return this.toRun(spec, data, raw, remote, job);
     } catch (error) {
       remote.close();

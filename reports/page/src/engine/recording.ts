@@ -40,7 +40,7 @@ export function writeRecording(schema: RecordingSchema, run: Recorded): Uint8Arr
       c.event,
       c.detail,
     ]),
-    metric: metrics.flatMap(([, value], id) => (value ? [[seed, id, value]] : [])),
+    measured: [[seed, JSON.stringify(Object.values(run.result.metrics))]],
     checkpoint: checkpoints.map((checkpoint, i) => [(i + 1) * CHECKPOINT_EVERY, checkpoint]),
     name: [
       ...checks.map(({ id, name }): Row => ['check', 0, id, name]),

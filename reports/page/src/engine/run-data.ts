@@ -6,6 +6,7 @@ import type { RawInevitable, RawResult, Trace } from './trace';
 import {
   type ClockChange,
   EventKind,
+  type FaultSpan,
   type Group,
   type Inevitable,
   type Line,
@@ -27,7 +28,7 @@ const STORY_LINES_MAX = 256;
 export function toResult({ seed, hash, events, met, checks, metrics }: RawResult): Result {
   return {
     seed,
-    hash,
+    hash: events > EVENTS_MAX ? '' : hash,
     events,
     met,
     checks: checks.map(({ name, verdict, expected, met, detail, at_ns, id }) => ({
@@ -59,19 +60,20 @@ export function toInevitable({ points, certain_from_ns, decisive }: RawInevitabl
 }
 
 /** Links events to their operations, and ends those that were given up. */
-function joinOperations({ head, events, operations, sequences }: Trace): void {
+function joinOperations({ head, events, operations }: Trace): void {
   const open = head.nodes.map((): number[] => []);
   for (let i = 0, next = 0; i < events.count; i++) {
     const kind = events.kind[i];
     if (kind < EventKind.invoke || kind > EventKind.return) continue;
     const own = open[events.node[i]];
+    while (operations[next]?.sequence === 0) next++;
     if (kind === EventKind.invoke && next < operations.length) own.push(next++);
     // The sessions of a node that calls other groups may have equal sequence numbers.
     const place = own.findLastIndex((index) => {
-      const { outcome, endNs } = operations[index];
+      const { outcome, endNs, sequence } = operations[index];
       const mayEnd =
         events.detail[i] === GIVEN_UP ? outcome === 'info' : endNs === events.timeNs[i];
-      return sequences[index] === events.a[i] && (kind !== EventKind.return || mayEnd);
+      return sequence === events.a[i] && (kind !== EventKind.return || mayEnd);
     });
     if (place < 0) continue;
     events.subject[i] = own[place];
@@ -97,7 +99,11 @@ function clockChanges({ head, events }: Trace): ClockChange[][] {
   return clocks;
 }
 
-function findViolation({ head, events }: Trace, result: Result): Violation | null {
+function findViolation(
+  { head, events }: Trace,
+  result: Result,
+  faults: FaultSpan[],
+): Violation | null {
   const check = head.violation
     ? result.checks.find(({ name }) => name === head.violation?.check)
     : result.checks
@@ -106,13 +112,24 @@ function findViolation({ head, events }: Trace, result: Result): Violation | nul
   if (!check) return null;
   const timeNs = check.atNs ?? 0;
   const lines = head.violation?.causes ?? [
-    { timeNs, node: -1, text: `${check.name} is violated`, deliveries: [] },
+    { timeNs, node: -1, event: 0, text: `${check.name} is violated`, deliveries: [] },
   ];
+  // A fault's span knows both sides of a partition, which its records do not.
+  const faultText = (i: number) => {
+    const fault =
+      events.kind[i] === EventKind.fault && events.a[i] >= 0
+        ? faults[events.subject[i]]
+        : undefined;
+    return fault?.text.replace(
+      `${fault.kind}:`,
+      `${fault.kind} ${events.b[i] ? 'begins' : 'ends'}:`,
+    );
+  };
   const causes = lines.map((line) => ({
     // A check that runs at the end reports a violation that was complete earlier.
     timeNs: Math.min(line.timeNs, timeNs),
     node: line.node,
-    text: abbreviate(line.text),
+    text: faultText(line.event - 1) ?? abbreviate(line.text),
     messages: line.timeNs > timeNs ? [] : line.deliveries.map((event) => events.subject[event - 1]),
   }));
   return {
@@ -141,6 +158,19 @@ function storyOfSpans({ roles, faults, nodes }: RunData): Line[] {
     .slice(0, STORY_LINES_MAX);
 }
 
+function limitsReached({ head, events }: Trace): string[] {
+  const notices = [];
+  if (events.count > EVENTS_MAX)
+    notices.push(
+      `The page cuts a run short after ${EVENTS_MAX / 1e6} million events. The command line can run it to its end.`,
+    );
+  if (head.writesEndNs)
+    notices.push(
+      `There are too many writes to draw, so those after ${(head.writesEndNs / 1e9).toFixed(1)} s are left out. The measures count all.`,
+    );
+  return notices;
+}
+
 const EMPTY_GROUP: Omit<Group, 'name' | 'kind'> = {
   streams: false,
   path: '',
@@ -156,7 +186,8 @@ export function toRunData(trace: Trace): RunData {
   const { title = '', why = '', lesson = '', source = '' } = head.scenario;
   const result = toResult(head.result);
   const { messages, messageNames } = joinMessages(trace);
-  const violation = findViolation(trace, result);
+  const faults = faultSpans(trace);
+  const violation = findViolation(trace, result, faults);
   for (const row of violation?.causes.flatMap((cause) => cause.messages) ?? [])
     messages.flags[row] |= MessageFlag.causal;
   joinOperations(trace);
@@ -169,17 +200,12 @@ export function toRunData(trace: Trace): RunData {
     steps: lessonSteps(head.scenario),
     durationNs: head.durationNs,
     endNs,
-    notices:
-      events.count > EVENTS_MAX
-        ? [
-            `The page cuts a run short after ${EVENTS_MAX / 1e6} million events. The command line can run it to its end.`,
-          ]
-        : [],
-    nodes: head.nodes.map(({ name, zone, group }) => ({
+    notices: limitsReached(trace),
+    nodes: head.nodes.map(({ name, zone, group, client }) => ({
       name,
       zone,
       group,
-      client: head.groups[group].kind === 'client',
+      client: client ?? head.groups[group].kind === 'client',
     })),
     groups: head.groups.map((group) => ({ ...EMPTY_GROUP, ...group })),
     result,
@@ -187,7 +213,7 @@ export function toRunData(trace: Trace): RunData {
     story: [],
     violation,
     roles: roleSpans(trace),
-    faults: faultSpans(trace),
+    faults,
     outages: head.outages,
     messageNames,
     dropReasons: head.dropReasons,

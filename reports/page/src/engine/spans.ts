@@ -152,5 +152,8 @@ export function faultSpans({ head, events, endNs }: Trace): FaultSpan[] {
     if (number !== SETTLE && events.b[i]) begin(i, events.node[i], events.timeNs[i]);
     else release(i, (fault) => number === SETTLE || fault === number);
   }
+  for (const { event, side } of head.faultTexts ?? []) {
+    if (side) spans[events.subject[event - 1]].nodes = side;
+  }
   return spans;
 }

@@ -12,7 +12,7 @@ export interface RawStudy {
     seed: string;
     met?: boolean;
     verdicts?: Record<string, number>;
-    measures: Record<string, number>;
+    measures: (number | null)[];
   }[];
 }
 
@@ -20,7 +20,9 @@ export function toCells({ names, settings, runs }: RawStudy): Cell[] {
   const texts = new Map(names.map(({ what, id, text }) => [`${what} ${id}`, clean(text)]));
   const nameOf = (what: string, id?: string | number) => texts.get(`${what} ${id}`) ?? 'unknown';
   const checks = [...new Set(runs.flatMap((run) => Object.keys(run.verdicts ?? {})))];
-  const measures = [...new Set(runs.flatMap((run) => Object.keys(run.measures)))];
+  const measures = names
+    .filter(({ what, id }) => what === 'metric' && runs.some((run) => run.measures[id]))
+    .map(({ id }) => id);
   return [...new Set(runs.map((run) => run.cell))].map((cell) => {
     const own = runs.filter((run) => run.cell === cell);
     return {
@@ -36,7 +38,7 @@ export function toCells({ names, settings, runs }: RawStudy): Cell[] {
         ]),
       ),
       measures: Object.fromEntries(
-        measures.map((id) => [nameOf('metric', id), own.map((run) => run.measures[id] ?? 0)]),
+        measures.map((id) => [nameOf('metric', id), own.map((run) => run.measures[id] ?? NaN)]),
       ),
     };
   });

@@ -68,8 +68,8 @@ export function messagesInFlight({ messages }: RunData, timeNs: number): number[
 
 export function nodeStates(run: RunData, timeNs: number): NodeState[] {
   const { kind, node, detail, a } = run.events;
-  const states = run.nodes.map(({ client }) => ({
-    up: client,
+  const states = run.nodes.map(({ group }) => ({
+    up: run.groups[group].kind === 'client',
     paused: false,
     values: [] as number[],
   }));

@@ -50,7 +50,14 @@ export interface Head {
   scenario: Scenario;
   durationNs: number;
   result: RawResult;
-  nodes: { name: string; zone: string; group: number; offsetNs?: number; driftPpb?: number }[];
+  nodes: {
+    name: string;
+    zone: string;
+    group: number;
+    client?: boolean;
+    offsetNs?: number;
+    driftPpb?: number;
+  }[];
   groups: (Partial<Group> & {
     name: string;
     kind: string;
@@ -68,9 +75,9 @@ export interface Head {
   violation?: {
     check: string;
     summary?: string;
-    causes?: (Line & { node: number; deliveries: number[] })[];
+    causes?: (Line & { node: number; event: number; deliveries: number[] })[];
   };
-  faultTexts?: { event: number; text: string }[];
+  faultTexts?: { event: number; text: string; side?: number[] }[];
   cuts?: RunData['cuts'];
   /** With term -1 the node stops leading. */
   partitionLeaders?: {
@@ -80,6 +87,8 @@ export interface Head {
     scope: string;
     term: number;
   }[];
+  /** The writes of load generators are left out after this time. */
+  writesEndNs?: number;
   cost?: RunData['cost'];
   logSamples?: { timeNs: number; logs: Log[] }[];
   inevitable?: RawInevitable;
@@ -91,8 +100,6 @@ export interface Trace {
   /** By event: a timer sent this message, or it answers such a message. */
   periodic: Uint8Array;
   operations: Operation[];
-  /** By operation: its number in its session. */
-  sequences: number[];
   endNs: number;
 }
 
@@ -181,7 +188,6 @@ function readEvents(reader: Reader, nodeCount: number) {
 
 function readOperations(reader: Reader, nodeCount: number, endNs: number) {
   const operations: Operation[] = [];
-  const sequences: number[] = [];
   for (let left = reader.count(); left > 0; left--) {
     const client = reader.number();
     const server = reader.number() - 1;
@@ -190,8 +196,9 @@ function readOperations(reader: Reader, nodeCount: number, endNs: number) {
     const tookNs = reader.number() - 1;
     const outcome = OUTCOMES[reader.number()];
     const attempts = reader.number();
-    const flags = reader.number();
-    sequences.push(reader.number());
+    const reads = reader.number() > 0;
+    const staleNs = reader.number();
+    const sequence = reader.number();
     const text = abbreviate(clean(reader.text()));
     if (client >= nodeCount || server >= nodeCount || !outcome) throw damaged();
     operations.push({
@@ -202,13 +209,15 @@ function readOperations(reader: Reader, nodeCount: number, endNs: number) {
       endNs: tookNs < 0 ? endNs : invokeNs + tookNs,
       outcome,
       attempts,
+      sequence,
       name: text.split(/[ :]/, 1)[0],
-      reads: (flags & 1) !== 0,
-      stale: (flags & 2) !== 0,
+      reads,
+      stale: staleNs > 0,
+      staleNs,
       text,
     });
   }
-  return { operations, sequences };
+  return operations.sort((a, b) => a.invokeNs - b.invokeNs);
 }
 
 export function decodeTrace(bytes: Uint8Array): Trace {
@@ -216,5 +225,11 @@ export function decodeTrace(bytes: Uint8Array): Trace {
   const head = parseCleaned<Head>(reader.text());
   const { events, periodic } = readEvents(reader, head.nodes.length);
   const endNs = Math.max(head.result.simulated_ns, events.timeNs.at(-1) ?? 0);
-  return { head, events, periodic, endNs, ...readOperations(reader, head.nodes.length, endNs) };
+  return {
+    head,
+    events,
+    periodic,
+    endNs,
+    operations: readOperations(reader, head.nodes.length, endNs),
+  };
 }

@@ -120,6 +120,7 @@ export interface NodeInfo {
   zone: string;
   /** Index into `Run.groups`. */
   group: number;
+  /** A workload's client, or a node that generates load, such as a Kafka producer. */
   client: boolean;
 }
 
@@ -154,7 +155,7 @@ export interface Setting {
 
 export interface Result {
   seed: string;
-  /** 16 hexadecimal digits; empty if the run is unfinished. */
+  /** 16 hexadecimal digits; empty if the run is unfinished or cut short. */
   hash: string;
   events: number;
   met: boolean;
@@ -218,6 +219,7 @@ export interface FaultSpan extends Span {
   /** "partition", "crash", "link", ... */
   kind: string;
   text: string;
+  /** Of a partition: its smaller side. */
   nodes: number[];
 }
 
@@ -270,10 +272,14 @@ export interface Operation {
   endNs: number;
   outcome: 'open' | 'ok' | 'fail' | 'info';
   attempts: number;
+  /** In its session, from 1; 0 for the write of a load generator, which has no events. */
+  sequence: number;
   /** "read", "write", "place_order", ... */
   name: string;
   reads: boolean;
   stale: boolean;
+  /** For how long the value of a stale read had been overwritten; else 0. */
+  staleNs: number;
   /** "write k1 = 3", "read k1: 3" */
   text: string;
 }
@@ -440,6 +446,6 @@ export interface Cell {
   /** By seed, like the following. Empty in a lab, which records no verdicts. */
   met: boolean[];
   verdicts: Record<string, string[]>;
-  /** Without measures that are always 0. */
+  /** Without measures that are always 0. NaN: not measured. */
   measures: Record<string, number[]>;
 }

@@ -46,6 +46,9 @@ test('a Kafka partition has leaders and logs of its own', async () => {
   expect(leaders.map(({ node, role }) => `${run.nodes[node].name} ${role}`)).toEqual(
     expect.arrayContaining(['broker1 leader', 'broker3 leader', 'broker1 stale']),
   );
+  expect(run.operations.filter(({ outcome }) => outcome === 'ok')).toHaveLength(
+    run.result.measures.operations_ok,
+  );
   const logs = (await run.look(99e9)).logs.filter(({ scope }) => scope === 'orders-0');
   expect(logs[0].entries.at(-1)?.index).toBe(logs[0].last);
   expect(logs[0].last).toBeGreaterThan(logs[2].last);
@@ -64,9 +67,19 @@ test('the uncommitted entries of an old leader diverge', async () => {
 
 test('a violation has the causes and the curve of the command line', async () => {
   const { causes, inevitable } = native('explain', stale.spec, '--inevitable', '--all');
-  expect(stale.violation?.causes.map(({ text }) => text)).toEqual(
-    causes.map(({ words }: { words: string }) => words),
+  const texts = stale.violation?.causes.map(({ text }) => text);
+  expect(texts).toEqual(
+    causes.map(({ words }: { words: string }) =>
+      /^fault|commanded/.test(words) ? expect.any(String) : words,
+    ),
   );
+  expect(texts).toContain('partition begins: n1, reader from n2, n3, writer');
+  const overwrittenNs = stale.operations
+    .filter((read) => read.stale)
+    .map((read) => read.invokeNs - read.staleNs);
+  expect(stale.operations.filter(({ endNs }) => overwrittenNs.includes(endNs))).toMatchObject([
+    { name: 'write' },
+  ]);
   expect(stale.messages.flags.some((flags) => flags & MessageFlag.causal)).toBe(true);
   expect(stale.operations.filter((operation) => operation.stale)).toHaveLength(
     stale.result.measures.stale_reads,
