@@ -1,4 +1,4 @@
-nodes_kinds += ['kafka_broker', 'kafka_controller', 'kafka_producer', 'kafka_consumer']
+nodes_kinds += ['kafka_broker', 'kafka_controller', 'kafka_producer', 'kafka_consumer', 'kafka_processor']
 
 nodes_sources += files(
   'common/bugs.c',
@@ -8,6 +8,7 @@ nodes_sources += files(
   'common/version.c',
   'config/configuration.c',
   'config/keys.c',
+  'config/review_clients.c',
   'config/review_topics.c',
   'config/server.c',
 )
@@ -76,38 +77,53 @@ nodes_sources += files(
 )
 
 nodes_sources += files(
+  'coordinator/assignor.c',
+  'coordinator/classic.c',
   'coordinator/coordinator.c',
   'coordinator/groups.c',
+  'coordinator/journal.c',
+  'coordinator/messages.c',
+  'coordinator/offsets.c',
+  'coordinator/reconcile.c',
   'coordinator/transaction.c',
+  'coordinator/transactions.c',
+  'coordinator/verification.c',
 )
 
 nodes_sources += files(
   'client/accumulator.c',
+  'client/channel.c',
+  'client/commits.c',
   'client/consumer.c',
+  'client/fetches.c',
+  'client/joining.c',
   'client/member.c',
   'client/producer.c',
   'client/producer_txn.c',
   'client/retries.c',
   'client/routes.c',
   'client/sender.c',
-  'client/transactor.c',
 )
 
 nodes_sources += files(
   'apps/load.c',
+  'apps/processor.c',
   'apps/reader.c',
 )
 
 nodes_sources += files(
   'checks/broker.c',
+  'checks/clients.c',
   'checks/failover.c',
-  'checks/zookeeper.c',
-  'checks/consumer.c',
+  'checks/final_logs.c',
+  'checks/history.c',
+  'checks/ledger.c',
+  'checks/ledger_reads.c',
+  'checks/ledger_writes.c',
   'checks/lines.c',
-  'checks/replication.c',
-  'checks/producer.c',
   'checks/quorum.c',
-  'checks/txn.c',
+  'checks/replication.c',
+  'checks/zookeeper.c',
 )
 
 nodes_sources += files(

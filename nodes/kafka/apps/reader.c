@@ -1,158 +1,122 @@
-#include "nodes/kafka/apps/load.h"
-#include "nodes/kafka/checks/checks.h"
+/* The kind `kafka_consumer`: it polls, works on the records, and polls again. Without
+ * enable.auto.commit it commits whenever it has finished all that it polled. */
+#include "nodes/kafka/apps/apps.h"
+#include "nodes/kafka/checks/clients.h"
 
-#define PUBLISH_NS SIM_S
+#define PUBLISH_NS SIM_S /* Facts change at most this often. */
 
-enum timer { TIMER_WORK, TIMER_PUBLISH, TIMERS };
-
-struct task { /* Records that the application has not processed yet. */
-    uint32_t partition;
-    uint32_t count;
-    int64_t offset;
+struct task { /* Work on a batch of records, or without any on new partitions. */
+    struct task *next;
+    struct kafka_record_batch batch;
     uint64_t work_ns;
 };
 
 struct reader {
     struct kafka_consumer consumer;
-    uint32_t timers;
+    uint32_t timer;
     uint64_t read;
-    struct task *tasks; /* In a ring. */
-    uint32_t first;
-    uint32_t count;
-    uint32_t capacity;
-    bool told_idle;
-    bool closes; /* Once the application has processed its records. */
-    bool closed;
+    uint64_t published_ns;
+    struct task *first, *last;
+    bool works;  /* On the first task, until the timer fires. */
+    bool closes; /* Once it has finished its tasks. */
 };
 
 enum fact { FACT_READ, FACT_REBALANCES, FACTS };
 static const struct sim_fact facts[FACTS] = {
     [FACT_READ] = {.name = "read"}, [FACT_REBALANCES] = {.name = "rebalances"}};
 
-static const struct sim_setting settings[KAFKA_READER_SETTINGS] = {
-    KAFKA_CONSUMER_SETTINGS(0),
-    [KAFKA_READER_VERSION] = KAFKA_VERSION_SETTING,
-    [KAFKA_READER_WORK] = {.name = "work_per_record",
-                           .type = SIM_SETTING_DURATION_RANGE,
-                           .maximum = INT64_MAX,
-                           .summary = "what the application does with a record takes this long"},
-    [KAFKA_READER_POLLS_ON] = KAFKA_FLAG(
-        "polls_on", 0, "the application hands records to a thread of its own, and polls on"),
+enum setting {
+    CONSUMER = KAFKA_CLIENT_SETTING_COUNT,
+    TOPIC = CONSUMER + KAFKA_CONSUMER_SETTING_COUNT,
+    WORK,
+    SLOW_RECORDS,
+    SLOW_WORK,
+    PARTITION_WORK,
+    POLLS_ON,
+    SETTINGS
 };
 
-static const char *const read_fields[] = {"partition", "offset", "value", "transaction", NULL};
-static const char *const done_fields[] = {"partition", "offset", "count", NULL};
-static const char *const assigned_fields[] = {"generation", "waited_ns", NULL};
-static const struct sim_tell_info tells[KAFKA_READER_TELLS] = {
-    [KAFKA_TELL_READ] = {.name = "read", .fields = read_fields, .quiet = true},
-    [KAFKA_TELL_DONE] = {.name = "done", .fields = done_fields, .quiet = true},
-    [KAFKA_TELL_ASSIGNED] = {.name = "assigned", .fields = assigned_fields},
-    [KAFKA_TELL_IDLE] = {.name = "idle", .quiet = true}};
-
-static void publish(const struct reader *reader, struct sim_env *env)
-{
-    sim_publish(env, FACT_READ, (int64_t)reader->read);
-    sim_publish(env, FACT_REBALANCES, reader->consumer.group.rebalances);
-    sim_timer_set(env, reader->timers + TIMER_PUBLISH, PUBLISH_NS);
-}
+static const struct sim_setting settings[SETTINGS] = {
+    KAFKA_CLIENT_SETTINGS,
+    KAFKA_CONSUMER_SETTINGS(CONSUMER),
+    [TOPIC] = KAFKA_TOPIC_SETTING("topic", "the topic to read"),
+    [WORK] = KAFKA_WORK_SETTING("work_per_record", "the application's time for a record"),
+    [SLOW_RECORDS] =
+        KAFKA_NUMBER("slow_records", 0, 0,
+                     "one record of so many is slow, for every consumer that gets it; 0: none"),
+    [SLOW_WORK] = KAFKA_WORK_SETTING("work_per_slow_record", "the time for such a record"),
+    [PARTITION_WORK] = KAFKA_WORK_SETTING(
+        "work_per_partition",
+        "the time to set up a partition that is assigned, for example to load its state"),
+    [POLLS_ON] = KAFKA_FLAG("polls_on", 0,
+                            "the application hands records to a thread of its own, and polls on"),
+};
 
 /* ---- The application ----------------------------------------------------------------------- */
 
-static bool add_task(struct reader *reader, struct sim_env *env, const struct task *task)
+static void add_task(struct reader *reader, struct sim_env *env,
+                     const struct kafka_record_batch *batch, uint64_t work_ns)
 {
-    if (reader->count == reader->capacity) {
-        const uint32_t capacity = reader->capacity ? 2 * reader->capacity : 16;
-        struct task *tasks = sim_alloc(env, capacity * sizeof *tasks);
-        if (!tasks) {
-            return false;
-        }
-        for (uint32_t i = 0; i < reader->count; i++) {
-            tasks[i] = reader->tasks[(reader->first + i) % reader->capacity];
-        }
-        sim_release(env, reader->tasks);
-        reader->tasks = tasks;
-        reader->capacity = capacity;
-        reader->first = 0;
+    struct task *task = sim_alloc(env, sizeof *task);
+    if (task) {
+        *task = (struct task){.batch = *batch, .work_ns = work_ns};
+        *(reader->first ? &reader->last->next : &reader->first) = task;
+        reader->last = task;
     }
-    reader->tasks[(reader->first + reader->count++) % reader->capacity] = *task;
-    return true;
 }
 
-/* Finish all tasks that take no time, and start the next one that does. */
+/* Finish the tasks that need no more time, and start the next one that does. */
 static void work(struct reader *reader, struct sim_env *env)
 {
-    while (reader->count > 0) {
-        struct task *task = &reader->tasks[reader->first];
+    while (reader->first && !reader->works) {
+        struct task *task = reader->first;
         if (task->work_ns > 0) {
-            sim_timer_set(env, reader->timers + TIMER_WORK, task->work_ns);
+            sim_timer_set(env, reader->timer, task->work_ns);
             task->work_ns = 0;
+            reader->works = true;
             return;
         }
-        sim_tell(env, KAFKA_TELL_DONE,
-                 (uint64_t[]){task->partition, (uint64_t)task->offset, task->count}, 3);
-        reader->first = (reader->first + 1) % reader->capacity;
-        reader->count--;
+        if (task->batch.count > 0) {
+            kafka_consumer_processed(&reader->consumer, env, &task->batch);
+        }
+        reader->first = task->next;
+        sim_release(env, task);
+        if (!reader->first && !sim_setting(env, CONSUMER + KAFKA_CONSUMER_AUTO_COMMIT)) {
+            kafka_consumer_commit(&reader->consumer, env);
+        }
     }
 }
 
-static void take_batch(struct reader *reader, struct sim_env *env,
-                       const struct kafka_record_batch *batch)
+/* False if the poll was empty. */
+static bool poll_once(struct reader *reader, struct sim_env *env)
 {
-    const struct sim_value each = sim_setting_range(env, KAFKA_READER_WORK);
-    struct task task = {
-        .partition = batch->partition, .count = batch->count, .offset = batch->offset};
-    /* With read_uncommitted aborted records may be read, so the transaction is not reported. */
-    const uint64_t transaction =
-        sim_setting(env, KAFKA_CONSUMER_ISOLATION) ? (uint64_t)batch->transaction : UINT64_MAX;
-    for (uint32_t i = 0; i < batch->count; i++) {
-        sim_tell(env, KAFKA_TELL_READ,
-                 (uint64_t[]){batch->partition, (uint64_t)batch->offset + i,
-                              sim_get64(batch->values + 8 * (size_t)i), transaction},
-                 4);
-        task.work_ns +=
-            each.high > 0 ? sim_random_between(env, (uint64_t)each.low, (uint64_t)each.high) : 0;
-    }
-    reader->read += batch->count;
-    (void)add_task(reader, env, &task);
-}
-
-/* Poll repeatedly, until there are no records, or work to do first. */
-static void poll(struct reader *reader, struct sim_env *env)
-{
+    const uint64_t slow = (uint64_t)sim_setting(env, SLOW_RECORDS);
+    const uint64_t before = reader->read;
     struct kafka_record_batch batch;
-    bool more = !reader->closes && (reader->count == 0 || sim_setting(env, KAFKA_READER_POLLS_ON));
-    while (more) {
-        const bool idle = reader->count == 0;
-        more = false;
-        while (kafka_consumer_poll(&reader->consumer, env, &batch)) {
-            take_batch(reader, env, &batch);
-            more = true;
+    while (kafka_consumer_poll(&reader->consumer, env, &batch)) {
+        uint64_t work_ns = 0;
+        for (uint32_t i = 0; i < batch.count; i++) {
+            const bool is_slow =
+                slow && sim_mix64(sim_get64(batch.values + 8 * (size_t)i)) % slow == 0;
+            work_ns += kafka_work_ns(env, is_slow ? SLOW_WORK : WORK);
         }
-        if (idle) {
-            work(reader, env);
-        }
-        more = more && (reader->count == 0 || sim_setting(env, KAFKA_READER_POLLS_ON));
+        add_task(reader, env, &batch, work_ns);
+        reader->read += batch.count;
     }
+    for (; reader->consumer.gained > 0; reader->consumer.gained--) {
+        add_task(reader, env, &(struct kafka_record_batch){0}, kafka_work_ns(env, PARTITION_WORK));
+    }
+    return reader->read > before;
 }
 
-/* Report the beginning or the end of a rebalance. */
-static void tell_rebalance(struct reader *reader, struct sim_env *env)
+static void run(struct reader *reader, struct sim_env *env)
 {
-    struct kafka_member *m = &reader->consumer.group;
-    if (m->state == KAFKA_MEMBER && m->idle) {
-        sim_tell(env, KAFKA_TELL_ASSIGNED,
-                 (uint64_t[]){(uint64_t)m->self.generation, sim_monotonic_ns(env) - m->idle_ns}, 2);
-        m->idle = false;
-    } else if (m->idle && !reader->told_idle) {
-        sim_tell(env, KAFKA_TELL_IDLE, NULL, 0);
+    work(reader, env);
+    for (bool more = !reader->closes; more && (!reader->first || sim_setting(env, POLLS_ON));) {
+        more = poll_once(reader, env);
+        work(reader, env);
     }
-    reader->told_idle = m->idle;
-}
-
-static void try_close(struct reader *reader, struct sim_env *env)
-{
-    if (reader->closes && reader->count == 0) {
-        reader->closed = true;
+    if (reader->closes && !reader->first) {
         kafka_consumer_close(&reader->consumer, env);
     }
 }
@@ -161,48 +125,40 @@ static void reader_event(void *state, struct sim_env *env, const struct sim_even
 {
     struct reader *reader = state;
     if (event->kind == SIM_EVENT_BOOT) {
-        reader->timers = sim_timers(env, TIMERS);
-        kafka_consumer_boot(&reader->consumer, env, 0, sim_self(env) - sim_group_member(env, 0),
-                            sim_group_size(env));
-        publish(reader, env);
-        tell_rebalance(reader, env);
-    } else if (reader->closed) {
-        return;
+        reader->timer = sim_timers(env, 1);
+        kafka_consumer_boot(&reader->consumer, env, CONSUMER, TOPIC);
+        reader->consumer.bugs = kafka_bugs(env, KAFKA_CONSUMER_BUGS);
     } else if (event->kind == SIM_EVENT_COMMAND) {
         reader->closes = true;
-    } else if (event->kind == SIM_EVENT_TIMER && event->timer == reader->timers + TIMER_PUBLISH) {
-        publish(reader, env);
-        poll(reader, env); /* Even without records: this shows that the application is alive. */
-    } else if (event->kind == SIM_EVENT_TIMER && event->timer == reader->timers + TIMER_WORK) {
-        work(reader, env);
-        poll(reader, env);
-    } else if (kafka_consumer_event(&reader->consumer, env, event)) {
-        tell_rebalance(reader, env);
-        poll(reader, env);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == reader->timer) {
+        reader->works = false;
+    } else {
+        (void)kafka_consumer_event(&reader->consumer, env, event);
     }
-    try_close(reader, env);
+    run(reader, env);
+    if (sim_monotonic_ns(env) - reader->published_ns >= PUBLISH_NS) {
+        reader->published_ns = sim_monotonic_ns(env);
+        sim_publish(env, FACT_READ, (int64_t)reader->read);
+    }
+    sim_publish(env, FACT_REBALANCES, reader->consumer.group.assignments);
 }
-
-static const char *const no_messages[] = {NULL};
-static const char *const commands[] = {"close", NULL};
 
 const struct sim_node_kind kafka_consumer_kind = {
     .name = "kafka_consumer",
     .summary = "Reads a Kafka topic; the members of its group share the partitions.",
     .state_bytes = sizeof(struct reader),
     .event = reader_event,
-    .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
-    .setting_count = KAFKA_READER_SETTINGS,
+    .setting_count = SETTINGS,
+    .configuration = &kafka_consumer_configuration,
     .facts = facts,
     .fact_count = FACTS,
-    .commands = commands,
+    .bugs = kafka_consumer_bugs,
+    .bug_count = KAFKA_CONSUMER_BUGS,
+    .commands = (const char *const[]){"close", NULL},
     .streams = true,
-    .configuration = &kafka_consumer_configuration,
     .hears_closing = true,
-    .tells = tells,
-    .tell_count = KAFKA_READER_TELLS,
     .checks = kafka_consumer_checks,
     .check_count = KAFKA_CONSUMER_CHECKS,
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},

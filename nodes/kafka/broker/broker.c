@@ -20,8 +20,6 @@ static const char *const matched_fields[] = {"partition", NULL};
 static const char *const truncated_fields[] = {"partition", "from", "to", "high_watermark", NULL};
 static const char *const deleted_fields[] = {"partition", "start", NULL};
 static const char *const served_fields[] = {"partition", "offset", "limit", "committed", NULL};
-static const char *const marker_fields[] = {"partition", "producer", "first",
-                                            "marker",    "commit",   NULL};
 static const char *const committed_fields[] = {"partition", "leader_epoch", "high_watermark",
                                                "epoch", NULL};
 static const char *const zxid_fields[] = {"controller_epoch", "zxid", NULL};
@@ -39,7 +37,6 @@ static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
     [KAFKA_TELL_DELETED] = {.name = "deleted", .fields = deleted_fields, .quiet = true},
     [KAFKA_TELL_SERVED] = {.name = "served", .fields = served_fields, .quiet = true},
     [KAFKA_TELL_HALTED] = {.name = "disk_error"},
-    [KAFKA_TELL_MARKER] = {.name = "marker", .fields = marker_fields, .quiet = true},
     [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
 
 /* ---- Helpers ------------------------------------------------------------------------------- */
@@ -79,15 +76,19 @@ static void message_came(struct kafka_broker *b, struct sim_env *env, const stru
         [KAFKA_METADATA] = kafka_tell_metadata,
         [KAFKA_INIT_PRODUCER_ID] = kafka_give_producer_id,
         [KAFKA_FIND_COORDINATOR] = kafka_find_coordinator,
-        [KAFKA_JOIN_GROUP] = kafka_group_asked,
-        [KAFKA_SYNC_GROUP] = kafka_group_asked,
-        [KAFKA_HEARTBEAT] = kafka_group_asked,
-        [KAFKA_LEAVE_GROUP] = kafka_group_asked,
-        [KAFKA_OFFSET_COMMIT] = kafka_group_asked,
-        [KAFKA_OFFSET_FETCH] = kafka_group_asked,
-        [KAFKA_ADD_PARTITIONS_TO_TXN] = kafka_transaction_asked,
-        [KAFKA_END_TXN] = kafka_transaction_asked,
-        [KAFKA_WRITE_TXN_MARKERS] = kafka_produce,
+        [KAFKA_JOIN_GROUP] = kafka_coordinate,
+        [KAFKA_SYNC_GROUP] = kafka_coordinate,
+        [KAFKA_HEARTBEAT] = kafka_coordinate,
+        [KAFKA_LEAVE_GROUP] = kafka_coordinate,
+        [KAFKA_OFFSET_COMMIT] = kafka_coordinate,
+        [KAFKA_OFFSET_FETCH] = kafka_coordinate,
+        [KAFKA_ADD_PARTITIONS_TO_TXN] = kafka_coordinate,
+        [KAFKA_END_TXN] = kafka_coordinate,
+        [KAFKA_WRITE_TXN_MARKERS] = kafka_write_markers,
+        [KAFKA_CONSUMER_GROUP_HEARTBEAT] = kafka_coordinate,
+        [KAFKA_ADD_OFFSETS_TO_TXN] = kafka_coordinate,
+        [KAFKA_TXN_OFFSET_COMMIT] = kafka_verify,
+        [KAFKA_ADD_PARTITIONS_TO_TXN_RESPONSE] = kafka_verified,
         [KAFKA_WRITE_TXN_MARKERS_RESPONSE] = kafka_marked,
         [KAFKA_BROKER_REGISTRATION_RESPONSE] = kafka_registered,
         [KAFKA_BROKER_HEARTBEAT_RESPONSE] = kafka_beaten,
@@ -150,14 +151,8 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
     case KAFKA_TIMER_FETCH_WAITS:
         kafka_expire_fetches(b, env);
         break;
-    case KAFKA_TIMER_GROUPS:
-        kafka_groups_tick(b, env);
-        break;
-    case KAFKA_TIMER_TXN_TIMEOUTS:
-        kafka_abort_late(b, env);
-        break;
-    case KAFKA_TIMER_TXN_MARKERS:
-        kafka_mark_again(b, env);
+    case KAFKA_TIMER_COORDINATOR:
+        kafka_coordinator_timer(b, env);
         break;
     case KAFKA_TIMER_PRODUCE_WAITS:
         kafka_settle_produces(b, env);
@@ -189,7 +184,7 @@ static void settle(struct kafka_broker *b, struct sim_env *env)
         for (uint32_t i = done; i < end; i++) {
             kafka_slot(b, b->touched[i])->touched = false;
         }
-        kafka_settle_transactions(b, env);
+        kafka_coordinator_settle(b, env);
         kafka_settle_produces(b, env);
         kafka_settle_fetches(b, env);
         for (; done < end; done++) {

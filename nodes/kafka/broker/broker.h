@@ -11,8 +11,8 @@
  *     retention.c   deletes old segments
  *     insync.c      leaders propose changes of the ISR to the controller
  *     client.c      metadata, offsets and producer ids for clients
- *     groups.c      coordinates consumer groups
- *     coordinator.c coordinates transactions */
+ *
+ * nodes/kafka/coordinator has its part in groups and transactions. */
 #ifndef NODES_KAFKA_BROKER_BROKER_H
 #define NODES_KAFKA_BROKER_BROKER_H
 
@@ -20,6 +20,7 @@
 #include "nodes/kafka/broker/requests.h"
 #include "nodes/kafka/broker/storage.h"
 #include "nodes/kafka/config/server.h"
+#include "nodes/kafka/coordinator/coordinator.h"
 
 enum kafka_broker_fact {
     KAFKA_BROKER_STATE,
@@ -50,8 +51,6 @@ enum kafka_broker_tell {
     KAFKA_TELL_SERVED, /* partition, first offset and limit of a consumer's fetch, 1: read_committed
                         */
     KAFKA_TELL_HALTED, /* After a disk error. */
-    KAFKA_TELL_MARKER, /* partition, producer, first offset of the transaction, that of its marker,
-                        * 1 for a commit */
     KAFKA_TELL_COMMITTED, /* partition, leader_epoch, high_watermark, epoch of the last record */
     KAFKA_TELL_CONTROLLER_ELECTED, /* In ZooKeeper mode: controller_epoch, zxid */
     KAFKA_TELL_CONTROLLER_READY,   /* controller_epoch: it has loaded the metadata. */
@@ -79,9 +78,7 @@ enum kafka_broker_timer {
     KAFKA_TIMER_REQUESTS,
     KAFKA_TIMER_FETCH_WAITS,
     KAFKA_TIMER_PRODUCE_WAITS,
-    KAFKA_TIMER_GROUPS,
-    KAFKA_TIMER_TXN_TIMEOUTS,
-    KAFKA_TIMER_TXN_MARKERS,
+    KAFKA_TIMER_COORDINATOR,
     KAFKA_TIMER_FETCHERS, /* One for each broker. */
     KAFKA_BROKER_TIMERS = KAFKA_TIMER_FETCHERS + KAFKA_BROKERS_MAX
 };
@@ -179,13 +176,7 @@ struct kafka_broker {
     struct kafka_produce_wait *produce_waits;
     uint32_t produce_wait_count;
     uint32_t produce_wait_capacity;
-    struct kafka_group *groups; /* Coordinated by this broker. */
-    uint32_t group_count;
-    uint32_t group_capacity;
-    struct kafka_txn *txns; /* The same. */
-    uint32_t txn_count;
-    uint32_t txn_capacity;
-    int32_t txn_round;    /* Number of the last batch of markers. */
+    struct kafka_coordinator coordinator;
     bool altering;        /* An AlterPartition is in flight. */
     int32_t alter_number; /* Of the last one. */
     bool proposes;        /* There is an ISR to change. */
@@ -233,7 +224,12 @@ void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all pa
 /* Delete the log of a partition that was moved away from this broker. */
 void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
 
-void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_write_markers(struct kafka_broker *b, struct sim_env *env,
+                         const struct sim_event *event);
+/* A Produce whose transaction, if any, is verified; with an `error` all its partitions are refused.
+ */
+void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event, int error);
 /* Answer the requests whose records are committed, or which have timed out. */
 void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env);
 
@@ -260,27 +256,8 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env,
 void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
                            const struct sim_event *event);
 void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
-/* This broker has begun or ceased to lead a partition, and so perhaps to coordinate groups. */
-void kafka_groups_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition, bool leads);
-void kafka_groups_tick(struct kafka_broker *b, struct sim_env *env);
-void kafka_find_coordinator(struct kafka_broker *b, struct sim_env *env,
-                            const struct sim_event *event);
-void kafka_group_asked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 /* Ask the controller to create an internal topic. */
 void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which);
-/* The same for transactions; then their requests, written markers, and newly committed records. */
-void kafka_transactions_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition,
-                             bool leads);
-void kafka_transaction_asked(struct kafka_broker *b, struct sim_env *env,
-                             const struct sim_event *event);
-void kafka_marked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
-void kafka_settle_transactions(struct kafka_broker *b, struct sim_env *env);
-void kafka_abort_late(struct kafka_broker *b, struct sim_env *env);
-void kafka_mark_again(struct kafka_broker *b, struct sim_env *env);
-/* Append to an internal topic. Returns the offset that must be committed, or 0 if appending is not
- * possible now. */
-int64_t kafka_append_words(struct kafka_broker *b, struct sim_env *env, uint32_t partition,
-                           const uint8_t *words, uint32_t count);
 int64_t kafka_new_producer_id(struct kafka_broker *b);
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event);

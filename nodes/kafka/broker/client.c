@@ -4,7 +4,7 @@
  *     MetadataResponse        number 4 | error 4 | first partition 4 |
  *                             (leader 4 | leader epoch 4)...
  *
- *     ListOffsets             number 4 | partition 4 | latest 4
+ *     ListOffsets             number 4 | partition 4 | latest 4 | read committed 4
  *     ListOffsetsResponse     number 4 | partition 4 | error 4 | offset 8
  *
  *     OffsetForLeaderEpoch    number 4 | replica 4 | (partition 4 | leader epoch 4 | epoch 4)...
@@ -68,6 +68,7 @@ void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struc
             error == KAFKA_OFFSET_NOT_AVAILABLE) {
             error = KAFKA_NONE;
         }
+        offset = kafka_take32(&in) ? kafka_log_stable(&slot->replica.log) : offset;
         offset = latest ? offset : slot->replica.log.start;
     }
     kafka_put32(&out, number);
@@ -124,7 +125,7 @@ void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
         return; /* The client will retry. */
     }
     if (event->size_bytes > 4) {
-        kafka_transaction_asked(b, env, event);
+        kafka_coordinate(b, env, event);
         return;
     }
     kafka_put32(&out, kafka_take32(&in));

@@ -89,8 +89,7 @@ void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t 
     const bool led = slot->replica.role == KAFKA_LEADER;
     kafka_replica_delete(&slot->replica, env);
     if (led) {
-        kafka_groups_lead(b, env, partition, false);
-        kafka_transactions_lead(b, env, partition, false);
+        kafka_coordinator_lead(b, env, partition, false);
     }
     kafka_touch(b, env, partition);
 }
@@ -127,8 +126,7 @@ void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t parti
     }
     const bool leads = r->role == KAFKA_LEADER;
     if (leads != led || (leads && r->leader_epoch > before)) {
-        kafka_groups_lead(b, env, partition, leads);
-        kafka_transactions_lead(b, env, partition, leads);
+        kafka_coordinator_lead(b, env, partition, leads);
     }
     kafka_touch(b, env, partition);
 }

@@ -1,7 +1,8 @@
 /* A leader takes records from producers. With acks=all the answer waits until every in-sync replica
  * has fetched them, but by default not for any disk.
  *
- *     Produce          number 4 | acks 4 | timeout ms 4 | (partition 4 | batch)...
+ *     Produce          number 4 | acks 4 | timeout ms 4 | transactional id 8 (0: none) |
+ *                      its Java hash 4 | (partition 4 | batch)...
  *     ProduceResponse  number 4 | (partition 4 | error 4 | leader epoch 4 | base offset 8)...
  *
  * With acks=0 there is an answer only after an error, and it has no partitions: it stands for the
@@ -45,28 +46,34 @@ static int64_t check_sequence(const struct kafka_broker *b, struct kafka_replica
             s.kept = 1;
         }
         *error = kafka_sequence_check(&s, batch, &duplicate);
+        /* With version 2 even an unknown producer begins with 0 (KAFKA-18202). */
+        if (s.epoch < 0 && batch->sequence != 0 && (batch->flags & KAFKA_BATCH_TRANSACTIONAL) &&
+            kafka_transaction_version(b, env) >= 2) {
+            *error = KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER;
+        }
     }
-    return duplicate;
+    return duplicate >= r->log.hw && kafka_has_bug(b->bugs, KAFKA_M60_DUPLICATE_IN_FLIGHT)
+               ? -1
+               : duplicate;
 }
 
 /* May the coordinator end a transaction here? */
-static int32_t check_marker(const struct kafka_broker *b, struct kafka_replica *r,
-                            struct sim_env *env, const struct kafka_batch *marker)
+static int32_t check_marker(struct kafka_broker *b, struct kafka_replica *r, struct sim_env *env,
+                            const struct kafka_batch *marker)
 {
     const struct kafka_sequence *known =
         kafka_sequence_of(&r->log.producers, env, marker->producer);
     struct kafka_sequence s = known ? *known : (struct kafka_sequence){0};
     const uint32_t version = kafka_has_bug(b->bugs, KAFKA_M44_ABORT_WITHOUT_BUMP)
                                  ? 1
-                                 : (uint32_t)sim_setting(env, KAFKA_SET_TXN_VERSION);
+                                 : kafka_transaction_version(b, env);
     const int32_t error =
         kafka_sequence_mark(&s, marker->producer_epoch, marker->sequence, version);
-    if (known && !error && known->open_from >= 0) {
-        sim_tell(env, KAFKA_TELL_MARKER,
-                 (uint64_t[]){r->partition, (uint64_t)marker->producer, (uint64_t)known->open_from,
-                              (uint64_t)r->log.leo, kafka_batch_value(marker, 0)},
-                 5);
+    if (known && version >= 2 && marker->producer_epoch == known->epoch &&
+        kafka_has_bug(b->bugs, KAFKA_M66_MARKER_RETRY_REFUSED)) {
+        return KAFKA_INVALID_PRODUCER_EPOCH;
     }
+    kafka_verify_again(b, marker->producer);
     return error;
 }
 
@@ -94,7 +101,8 @@ static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_bat
     } else {
         part->base = check_sequence(b, r, env, batch, &part->error);
     }
-    if (!part->error && part->base < 0) {
+    const bool repeated = part->base >= 0;
+    if (!part->error && !repeated) {
         batch->base = r->log.leo;
         batch->epoch = r->leader_epoch;
         if (!kafka_store(b, env, slot, batch)) {
@@ -111,6 +119,7 @@ static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_bat
         part->epoch = kafka_epochs_at(&r->log.epochs, part->base); /* A duplicate's may be older. */
     }
     part->required = acks_all && !part->error ? part->base + batch->count : 0;
+    part->base = repeated && kafka_has_bug(b->bugs, KAFKA_M60_OFFSET_ZERO) ? 0 : part->base;
 }
 
 /* ---- Waiting ------------------------------------------------------------------------------- */
@@ -173,7 +182,7 @@ void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env)
 
 /* Append the batches of a request. True if some must wait for other replicas. */
 static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct kafka_in *in,
-                       bool acks_all, struct kafka_produce_wait *wait)
+                       bool acks_all, int error, struct kafka_produce_wait *wait)
 {
     uint32_t capacity = 0;
     bool waits = false;
@@ -186,7 +195,10 @@ static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct kafka
             part->error = KAFKA_CORRUPT_MESSAGE;
             break;
         }
-        append(b, env, &batch, acks_all, part);
+        part->error = error;
+        if (!error) {
+            append(b, env, &batch, acks_all, part);
+        }
         if (wait->message == KAFKA_PRODUCE) {
             kafka_charge(b, env, wait->node, KAFKA_SET_PRODUCER_RATE, kafka_batch_size(&batch));
         }
@@ -205,14 +217,16 @@ static bool has_failed(const struct kafka_produce_wait *wait)
     return failed;
 }
 
-void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event, int error)
 {
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
     struct kafka_produce_wait wait = {.node = event->from, .message = event->message_kind};
     wait.number = kafka_take32(&in);
     const int32_t acks = kafka_take32(&in);
     wait.deadline_ns = sim_monotonic_ns(env) + (uint32_t)kafka_take32(&in) * SIM_MS;
-    const bool waits = take_parts(b, env, &in, acks < 0, &wait);
+    (void)kafka_take_bytes(&in, 8 + 4); /* The transactional id. */
+    const bool waits = take_parts(b, env, &in, acks < 0, error, &wait);
     if (acks != 0 && waits) {
         kafka_touch(b, env, wait.parts[0].partition); /* Checked at the end of this event. */
         wait_for_replicas(b, env, &wait);
@@ -224,4 +238,9 @@ void kafka_produce(struct kafka_broker *b, struct sim_env *env, const struct sim
         answer(b, env, wait.node, wait.message, wait.number, NULL, 0);
     }
     sim_release(env, wait.parts);
+}
+
+void kafka_write_markers(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    kafka_produce_verified(b, env, event, KAFKA_NONE);
 }

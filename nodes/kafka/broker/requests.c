@@ -61,7 +61,7 @@ static uint64_t muted_until_ns(const struct kafka_connection *c, const struct si
 
 static void handle(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    (event->message_kind == KAFKA_PRODUCE ? kafka_produce : kafka_serve)(b, env, event);
+    (event->message_kind == KAFKA_PRODUCE ? kafka_verify : kafka_serve)(b, env, event);
 }
 
 static void finish(struct kafka_broker *b, struct sim_env *env, struct kafka_connection *c)

@@ -83,10 +83,10 @@ static bool put_batches(struct kafka_broker *b, struct sim_env *env, struct read
         (consumer ? CONSUMER_ANSWER_BYTES : sim_setting(env, KAFKA_SET_RESPONSE_BYTES))) {
         return false;
     }
-    kafka_log_read(&r->log, env, offset, end,
-                   consumer ? CONSUMER_PARTITION_BYTES
-                            : (uint32_t)sim_setting(env, KAFKA_SET_FETCH_BYTES),
-                   reader->header.committed, out);
+    kafka_log_read(
+        &r->log, env, offset, end,
+        consumer ? CONSUMER_PARTITION_BYTES : (uint32_t)sim_setting(env, KAFKA_SET_FETCH_BYTES),
+        reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M60_ABORTED_READ), out);
     sim_put32(out->bytes + before.size - 4, out->size - before.size);
     if (consumer) {
         sim_tell(

@@ -237,4 +237,5 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
      .finish = writable_finish,
      .figures = writable_figures,
      .figure_count = sizeof writable_figures / sizeof *writable_figures},
+    KAFKA_LEDGER_CHECKS,
 };

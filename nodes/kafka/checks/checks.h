@@ -7,30 +7,12 @@
 #define NODES_KAFKA_CHECKS_CHECKS_H
 
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/checks/clients.h"
 #include "sim/check/checker.h"
 
-#define KAFKA_BROKER_CHECKS 11
-#define KAFKA_PRODUCER_CHECKS 2
-#define KAFKA_CONSUMER_CHECKS 5
+#define KAFKA_BROKER_CHECKS 14
 
 extern const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS];
-extern const struct sim_check_kind kafka_producer_checks[KAFKA_PRODUCER_CHECKS];
-extern const struct sim_check_kind kafka_consumer_checks[KAFKA_CONSUMER_CHECKS];
-
-/* ---- Transactions -------------------------------------------------------------------------- */
-
-struct kafka_whole {
-    struct kafka_written *list;
-    uint32_t count;
-    uint32_t capacity;
-    uint32_t open; /* All earlier ones have ended. */
-};
-void kafka_whole_told(void *state, struct sim_checker *checker, const struct sim_told *told);
-void kafka_whole_finish(void *state, struct sim_checker *checker);
-/* Store the outcome of a transaction by lane and offset: 1 committed, 2 aborted. `words` are those
- * of KAFKA_TELL_MARKER. */
-void kafka_check_marker(struct sim_checker *checker, const uint64_t *words);
-uint64_t kafka_check_lane(uint64_t partition, uint64_t producer);
 
 /* ---- Logs as reported by their leaders ----------------------------------------------------- */
 

@@ -52,8 +52,10 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
     if (batch) {
         batch->partition = partition;
         batch->sequence = -1;
-        batch->created_ns = sim_monotonic_ns(env);
-        batch->due_ns = batch->created_ns + setting_ns(p, env, KAFKA_PRODUCER_LINGER);
+        const uint64_t now_ns = sim_monotonic_ns(env);
+        batch->offset = -1;
+        batch->created_ns = p->created_ns = now_ns > p->created_ns ? now_ns : p->created_ns + 1;
+        batch->due_ns = now_ns + setting_ns(p, env, KAFKA_PRODUCER_LINGER);
         if (lane->last) {
             lane->last->next = batch;
         } else {
@@ -68,48 +70,42 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
 /* A batch that has been sent once takes no more records, or its sequence numbers would be wrong. */
 static bool takes_more(const struct kafka_pending *batch, uint32_t size_bytes, int64_t limit)
 {
-    return batch && batch->attempts == 0 && batch->request == 0 &&
-           batch->size_bytes + size_bytes <= limit && batch->count < KAFKA_BATCH_RECORDS;
+    return batch && batch->attempts == 0 && batch->count < KAFKA_BATCH_RECORDS &&
+           kafka_batch_size(&(struct kafka_batch){.count = batch->count + 1,
+                                                  .value_bytes = (batch->size_bytes + size_bytes) /
+                                                                 (batch->count + 1)}) <= limit;
 }
 
-static bool add_value(struct sim_env *env, struct kafka_pending *batch, uint64_t value)
+/* A full batch does not linger. */
+static void close_batch(struct kafka_producer *p, struct sim_env *env, struct kafka_pending *batch)
 {
-    if (batch->count == batch->capacity) {
-        const uint32_t capacity = batch->capacity ? 2 * batch->capacity : 8;
-        uint8_t *values = sim_alloc(env, 8 * (size_t)capacity);
-        if (!values) {
-            return false;
-        }
-        if (batch->count > 0) {
-            memcpy(values, batch->values, 8 * (size_t)batch->count);
-        }
-        sim_release(env, batch->values);
-        batch->values = values;
-        batch->capacity = capacity;
+    if (batch && batch->attempts == 0) {
+        batch->due_ns = 0;
+        kafka_producer_wake_at(p, env, 0);
     }
-    sim_put64(batch->values + 8 * (size_t)batch->count++, value);
-    return true;
 }
 
 bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t key,
                          uint64_t value, uint32_t size_bytes)
 {
     const int64_t limit = setting(p, env, KAFKA_PRODUCER_BATCH_SIZE);
-    if (!p->lanes || (p->transactor.active && p->phase != KAFKA_PRODUCER_OPEN) ||
+    assert(size_bytes > 0);
+    if (!p->lanes || (p->transactional && (p->phase != KAFKA_PRODUCER_OPEN || p->error)) ||
         p->buffered_bytes + size_bytes > (uint64_t)setting(p, env, KAFKA_PRODUCER_BUFFER)) {
         return false;
     }
     const uint32_t partition = lane_of(p, key);
     struct kafka_pending *batch = p->lanes[partition].last;
     if (!takes_more(batch, size_bytes, limit)) {
-        if (batch && batch->request == 0) {
-            batch->due_ns = 0; /* It is full. */
-            kafka_producer_wake_at(p, env, 0);
-        }
+        close_batch(p, env, batch);
         batch = new_batch(p, env, partition);
     }
-    if (!batch || !add_value(env, batch, value)) {
+    if (!batch || !kafka_grow(env, &batch->values, &batch->capacity, batch->count, 8)) {
         return false;
+    }
+    sim_put64(batch->values + 8 * (size_t)batch->count++, value);
+    if (size_bytes >= limit) {
+        close_batch(p, env, batch);
     }
     batch->size_bytes += size_bytes;
     p->buffered_bytes += size_bytes;
@@ -121,7 +117,8 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t
     return true;
 }
 
-void kafka_producer_finish(struct kafka_producer *p, struct kafka_pending *batch, int error)
+void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
+                           struct kafka_pending *batch, int error)
 {
     struct kafka_lane *lane = &p->lanes[batch->partition];
     struct kafka_pending **link = &lane->first;
@@ -134,13 +131,13 @@ void kafka_producer_finish(struct kafka_producer *p, struct kafka_pending *batch
     lane->last = lane->last == batch ? before : lane->last;
     p->buffered_bytes -= batch->size_bytes;
     batch->error = error;
-    p->failed = p->failed || error;
+    batch->in_doubt = error && (batch->in_doubt || batch->request);
+    lane->unresolved = lane->unresolved || (error && batch->sequence >= 0);
+    p->error = p->transactional && !p->error ? error : p->error;
     batch->next = NULL;
-    link = &p->done;
-    while (*link) {
-        link = &(*link)->next;
-    }
-    *link = batch;
+    *(p->done ? &p->done_last->next : &p->done) = batch;
+    p->done_last = batch;
+    kafka_producer_observe(p, env, batch, (struct kafka_observation){.what = KAFKA_SAW_RESULT});
 }
 
 bool kafka_producer_report(struct kafka_producer *p, struct sim_env *env,
@@ -157,11 +154,11 @@ bool kafka_producer_report(struct kafka_producer *p, struct sim_env *env,
     p->done = batch->next;
     *report = (struct kafka_report){.error = batch->error,
                                     .partition = p->routes.first + batch->partition,
-                                    .leader_epoch = batch->leader_epoch,
+                                    .in_doubt = batch->in_doubt,
+                                    .attempts = batch->attempts,
                                     .offset = batch->offset,
                                     .count = batch->count,
-                                    .values = batch->values,
-                                    .created_ns = batch->created_ns};
+                                    .values = batch->values};
     return true;
 }
 
@@ -174,8 +171,7 @@ void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env
         struct kafka_pending *batch = p->lanes[i].first;
         while (batch && batch->created_ns + limit_ns <= now_ns) {
             struct kafka_pending *next = batch->next;
-            p->lanes[i].unresolved = p->lanes[i].unresolved || batch->sequence >= 0;
-            kafka_producer_finish(p, batch, KAFKA_REQUEST_TIMED_OUT);
+            kafka_producer_finish(p, env, batch, KAFKA_REQUEST_TIMED_OUT);
             batch = next;
         }
         if (batch) {

@@ -1,145 +1,155 @@
-/* Kafka's consumer, as a part of any node's state. It reads the partitions that it is assigned,
- * each from its leader and in order; the interface is that of producer.h.
+/* Kafka's consumer of one topic, as a part of any node's state; see client.h for what the kind
+ * needs.
  *
- *     kafka_consumer_boot(&s->orders, env, FIRST, member, members);
- *     if (kafka_consumer_event(&s->orders, env, event)) {
+ *     kafka_consumer_boot(&s->orders, env, FIRST, TOPIC);   // on SIM_EVENT_BOOT
+ *     if (kafka_consumer_event(&s->orders, env, event) && !s->busy) {
  *         struct kafka_record_batch batch;
  *         while (kafka_consumer_poll(&s->orders, env, &batch)) { ... }
  *     }
- */
+ *
+ * As in Kafka, heartbeats go on in the background, but fetches, automatic commits and changes of
+ * the assignment happen in polls. So the application polls again as soon as it has processed the
+ * records of a poll; after an empty poll it waits for the consumer's next event.
+ *
+ * Without a group.id, node i of a group of n reads the partitions whose number modulo n is i. */
 #ifndef NODES_KAFKA_CLIENT_CONSUMER_H
 #define NODES_KAFKA_CLIENT_CONSUMER_H
 
-#include "nodes/kafka/client/member.h"
+#include "nodes/kafka/client/channel.h"
 #include "nodes/kafka/client/routes.h"
-#include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/log/batch.h"
 
 enum kafka_consumer_setting {
-    KAFKA_CONSUMER_SERVERS,
-    KAFKA_CONSUMER_TOPIC,
     KAFKA_CONSUMER_RESET,
+    KAFKA_CONSUMER_ISOLATION,
+    KAFKA_CONSUMER_RACK,
     KAFKA_CONSUMER_FETCH_WAIT,
-    KAFKA_CONSUMER_REQUEST_TIMEOUT,
-    KAFKA_CONSUMER_BACKOFF,
-    KAFKA_CONSUMER_METADATA_AGE,
+    KAFKA_CONSUMER_POLL_RECORDS,
+    KAFKA_CONSUMER_POLL_INTERVAL,
     KAFKA_CONSUMER_GROUP,
+    KAFKA_CONSUMER_INSTANCE,
+    KAFKA_CONSUMER_PROTOCOL,
+    KAFKA_CONSUMER_STRATEGY,
+    KAFKA_CONSUMER_REMOTE_ASSIGNOR,
     KAFKA_CONSUMER_SESSION,
     KAFKA_CONSUMER_HEARTBEAT,
-    KAFKA_CONSUMER_POLL_INTERVAL,
-    KAFKA_CONSUMER_POLL_RECORDS,
     KAFKA_CONSUMER_AUTO_COMMIT,
     KAFKA_CONSUMER_COMMIT_INTERVAL,
-    KAFKA_CONSUMER_ISOLATION,
-    KAFKA_CONSUMER_INSTANCE,
     KAFKA_CONSUMER_SETTING_COUNT
 };
 
+enum kafka_offset_reset { KAFKA_RESET_LATEST, KAFKA_RESET_EARLIEST, KAFKA_RESET_NONE };
+extern const char *const kafka_offset_resets[];
 extern const char *const kafka_isolation_levels[];
-extern const char *const kafka_offset_resets[]; /* "latest", "earliest" */
+extern const char *const kafka_group_protocols[];
+extern const char *const kafka_remote_assignors[];
 
-#define KAFKA_CONSUMER_SETTINGS(first)                                                             \
-    [(first) +                                                                                     \
-        KAFKA_CONSUMER_SERVERS] = KAFKA_SERVERS("bootstrap.servers", "the group of the brokers"),  \
-        [(first) + KAFKA_CONSUMER_TOPIC] = {.name = "topic",                                       \
-                                            .type = SIM_SETTING_TEXT,                              \
-                                            .standard = {-1, -1},                                  \
-                                            .summary = "the topic to read"},                       \
-        [(first) + KAFKA_CONSUMER_RESET] = {.name = "auto.offset.reset",                           \
-                                            .type = SIM_SETTING_CHOICE,                            \
-                                            .choices = kafka_offset_resets,                        \
-                                            .summary = "where to begin without a valid offset"},   \
-        [(first) + KAFKA_CONSUMER_FETCH_WAIT] =                                                    \
-            KAFKA_NUMBER("fetch.max.wait.ms", 500, 0, "a fetch waits this long for records"),      \
-        [(first) + KAFKA_CONSUMER_REQUEST_TIMEOUT] = KAFKA_NUMBER(                                 \
-            "request.timeout.ms", 30000, 1, "a request without an answer has failed after this"),  \
-        [(first) + KAFKA_CONSUMER_BACKOFF] =                                                       \
-            KAFKA_NUMBER("retry.backoff.ms", 100, 0, "pause after a failed request"),              \
-        [(first) + KAFKA_CONSUMER_METADATA_AGE] = KAFKA_NUMBER(                                    \
-            "metadata.max.age.ms", 300000, 1, "the leaders are asked for this often"),             \
-        [(first) +                                                                                 \
-            KAFKA_CONSUMER_GROUP] = {.name = "group.id",                                           \
-                                     .type = SIM_SETTING_TEXT,                                     \
-                                     .standard = {-1, -1},                                         \
-                                     .minimum = -1,                                                \
-                                     .summary = "consumers of a group share the partitions"},      \
-        [(first) + KAFKA_CONSUMER_SESSION] =                                                       \
-            KAFKA_NUMBER("session.timeout.ms", 45000, 1,                                           \
-                         "a member without a heartbeat for this long is removed"),                 \
-        [(first) + KAFKA_CONSUMER_HEARTBEAT] =                                                     \
-            KAFKA_NUMBER("heartbeat.interval.ms", 3000, 1, "between two heartbeats"),              \
-        [(first) + KAFKA_CONSUMER_POLL_INTERVAL] =                                                 \
-            KAFKA_NUMBER("max.poll.interval.ms", 300000, 1,                                        \
-                         "an application that does not poll for this long leaves the group"),      \
-        [(first) + KAFKA_CONSUMER_POLL_RECORDS] =                                                  \
-            KAFKA_NUMBER("max.poll.records", 500, 1, "that a poll returns at most"),               \
-        [(first) + KAFKA_CONSUMER_AUTO_COMMIT] =                                                   \
-            KAFKA_FLAG("enable.auto.commit", 1,                                                    \
-                       "a poll commits the offsets that the one before has reached"),              \
-        [(first) + KAFKA_CONSUMER_COMMIT_INTERVAL] =                                               \
-            KAFKA_NUMBER("auto.commit.interval.ms", 5000, 0, "between two such commits"),          \
-        [(first) + KAFKA_CONSUMER_INSTANCE] =                                                      \
-            {.name = "group.instance.id",                                                          \
-             .type = SIM_SETTING_TEXT,                                                             \
-             .standard = {-1, -1},                                                                 \
-             .minimum = -1,                                                                        \
-             .summary = "a member that restarts under its old name keeps its partitions; members " \
-                        "of a group of nodes add their number"},                                   \
-        [(first) + KAFKA_CONSUMER_ISOLATION] = {                                                   \
-            .name = "isolation.level",                                                             \
-            .type = SIM_SETTING_CHOICE,                                                            \
-            .choices = kafka_isolation_levels,                                                     \
-            .summary = "read_committed waits for the end of transactions, and skips aborted ones"}
-
-struct kafka_position { /* In one partition. */
-    int64_t offset;     /* The next one to read; -1: unknown, ask a broker. */
-    uint64_t after_ns;  /* No request before this time. */
-    bool asked;         /* A request for the offset is in flight. */
-};
-
-struct kafka_source { /* A broker. */
-    int32_t request;  /* Number of the fetch in flight; 0: none. */
-    uint8_t *answer;  /* Records not polled yet; NULL: none. */
-    struct kafka_in left;
-};
+/* Its rows of a kind's settings, from `first` on, in the order of the enum. */
+/* clang-format off */
+#define KAFKA_CONSUMER_SETTINGS(first) [first] = \
+    KAFKA_CHOICE_SETTING("auto.offset.reset", kafka_offset_resets, 0, \
+        "where to begin without a valid offset; none: the consumer fails"), \
+    KAFKA_CHOICE_SETTING("isolation.level", kafka_isolation_levels, 0, \
+        "read_committed waits for the end of transactions, and skips aborted ones"), \
+    KAFKA_NAME_SETTING("client.rack", \
+        "with any value, each node names its own zone, and may be sent to a replica there"), \
+    KAFKA_NUMBER("fetch.max.wait.ms", 500, 0, "a fetch waits this long for records"), \
+    KAFKA_NUMBER("max.poll.records", 500, 1, "a poll returns at most this many"), \
+    KAFKA_NUMBER("max.poll.interval.ms", 300000, 1, \
+        "an application that does not poll for this long leaves the group"), \
+    KAFKA_NAME_SETTING("group.id", "consumers of a group share the partitions"), \
+    KAFKA_NAME_SETTING("group.instance.id", \
+        "a member that restarts under its name keeps its partitions; each node adds its number"), \
+    KAFKA_CHOICE_SETTING("group.protocol", kafka_group_protocols, 0, \
+        "consumer: the coordinator assigns, and no rebalance stops the whole group (KIP-848)"), \
+    KAFKA_NAME_SETTING("partition.assignment.strategy", \
+        "classic: range (default), roundrobin, sticky, cooperative-sticky, or their classes"), \
+    KAFKA_CHOICE_SETTING("group.remote.assignor", kafka_remote_assignors, 0, \
+        "the coordinator's assignor, with group.protocol=consumer"), \
+    KAFKA_NUMBER("session.timeout.ms", 45000, 1, \
+        "classic: a member without a heartbeat for this long is removed"), \
+    KAFKA_NUMBER("heartbeat.interval.ms", 3000, 1, "classic: between two heartbeats"), \
+    KAFKA_FLAG("enable.auto.commit", 1, "a poll commits the offsets of the polls before it"), \
+    KAFKA_NUMBER("auto.commit.interval.ms", 5000, 0, "between two such commits")
+/* clang-format on */
 
 struct kafka_record_batch {
     uint32_t partition; /* Over all topics. */
     int64_t offset;     /* Of the first record. */
     uint32_t count;
-    const uint8_t *values; /* Words of 8 bytes. */
-    uint64_t created_ns;
-    int64_t transaction; /* Producer id of its transaction; -1: none. */
+    uint32_t value_bytes;  /* The size of each record. */
+    const uint8_t *values; /* Words of 8 bytes, borrowed until the next call. */
+    uint64_t poll;         /* The number of the poll that returned it. */
+};
+
+enum kafka_member_state {
+    KAFKA_NO_GROUP,
+    KAFKA_OUTSIDE, /* It joins at the next poll. */
+    KAFKA_JOINING,
+    KAFKA_MEMBER,
+    KAFKA_CLOSING,
+    KAFKA_CLOSED,
+};
+
+struct kafka_member { /* The consumer's side of its group. */
+    struct kafka_channel channel;
+    enum kafka_member_state state;
+    bool reconciles;                        /* It speaks the protocol of KIP-848. */
+    int64_t id;                             /* 0: none. */
+    int32_t generation;                     /* Or member epoch. */
+    int64_t leaving_id;                     /* An id that is still to be signed off; 0: none. */
+    struct kafka_subscription subscription; /* `owned`: the assignment that it last applied. */
+    struct kafka_partitions target;         /* The assignment for the next poll, */
+    bool has_target;                        /* if there is one. */
+    bool rejoins;                           /* At the next poll. */
+    bool joined;                            /* It has an assignment, even if an empty one. */
+    uint32_t timers;
+    uint64_t heartbeat_ns;
+    bool heartbeat_due;
+    uint64_t committed_ns;
+    uint32_t assignments; /* How many it has applied. */
 };
 
 struct kafka_consumer {
-    uint32_t settings;
-    uint32_t member; /* It reads the partitions whose number modulo `members` is this. */
-    uint32_t members;
-    uint32_t timers; /* One for each broker. */
+    uint32_t settings; /* The first of its own. */
+    uint32_t timers;   /* One for each broker. */
+    uint64_t bugs;     /* enum kafka_consumer_bug; the kind may set it after the boot. */
+    int error;         /* Not KAFKA_NONE: the consumer has failed with it, and is closed. */
+    uint32_t gained;   /* Partitions assigned to it since the application last reset this. */
     struct kafka_routes routes;
     struct kafka_member group;
-    uint64_t committed_ns;
-    uint32_t polled; /* Records that the current poll has returned. */
-    struct kafka_position *positions;
-    struct kafka_source *sources; /* By broker. */
+    struct kafka_position *positions; /* By partition; NULL: the topic is not known yet. */
+    int32_t *fetches;                 /* By broker: the number of the fetch in flight; 0: none. */
     int32_t request_number;
-    uint32_t source;         /* The one that is polled now. */
-    struct kafka_in batches; /* Of `partition`. */
-    uint32_t partition;
+    uint64_t poll_count;
+    uint32_t polled; /* Records that the current poll has returned. */
+    uint32_t cursor; /* The partition that is polled next. */
+    bool waits;      /* The last poll was empty, and no event has come since. */
 };
 
+/* `first_setting`: as given to KAFKA_CONSUMER_SETTINGS. `topic`: a KAFKA_TOPIC_SETTING. */
 void kafka_consumer_boot(struct kafka_consumer *c, struct sim_env *env, uint32_t first_setting,
-                         uint32_t member, uint32_t members);
+                         uint32_t topic);
+/* Handle an event; false if another part of the node needs it. */
 bool kafka_consumer_event(struct kafka_consumer *c, struct sim_env *env,
                           const struct sim_event *event);
-/* Leave the group at once, as in an orderly shutdown. Polled records count as processed. The
- * consumer takes no more events. */
-void kafka_consumer_close(struct kafka_consumer *c, struct sim_env *env);
 /* Get the next records of a poll. False at its end: there are no more, or max.poll.records is
- * reached. The next call then begins a new poll, and thereby confirms that the records of the last
- * one are processed. */
+ * reached. The next call then begins a new poll. */
 bool kafka_consumer_poll(struct kafka_consumer *c, struct sim_env *env,
                          struct kafka_record_batch *batch);
+/* Tell the checks that the application has processed these records; `values` is not read. */
+void kafka_consumer_processed(struct kafka_consumer *c, struct sim_env *env,
+                              const struct kafka_record_batch *batch);
+/* Commit all that was polled. It is retried until the coordinator accepts or refuses it. */
+void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env);
+/* Undo the last poll, as after an aborted transaction: its records are returned again. */
+void kafka_consumer_rewind(struct kafka_consumer *c, struct sim_env *env);
+/* Commit if enable.auto.commit is on, and leave the group. It needs its events to finish that. */
+void kafka_consumer_close(struct kafka_consumer *c, struct sim_env *env);
+/* Leave without a commit, and join as a new member: like a new consumer in the same process. */
+void kafka_consumer_restart(struct kafka_consumer *c, struct sim_env *env);
+/* The positions that the last poll has moved, as (partition 4 | offset 8)...; the caller releases
+ * `bytes`. */
+struct kafka_out kafka_consumer_offsets(const struct kafka_consumer *c, struct sim_env *env);
 
 #endif

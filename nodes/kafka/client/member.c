@@ -1,280 +1,315 @@
-#include "nodes/kafka/client/member.h"
+/* A consumer as a member of its group.
+ *
+ * It takes and gives up partitions only when a poll begins, because then the application has no
+ * records in hand. An eager member gives up all of them before it joins again; a cooperative one
+ * (KIP-429, KIP-848) only those that move. It commits them first. A member that the coordinator has
+ * removed loses its partitions at once, without a commit. */
+#include "nodes/kafka/client/consumer_internal.h"
 
-enum timer { TIMER_RETRY, TIMER_POLL, TIMERS };
+#include <stdio.h>
 
-#define ANSWER_NS (5 * SIM_S) /* Plus the time for which the coordinator may delay an answer. */
+enum timer { TIMER_HEARTBEAT, TIMER_POLL, TIMERS };
 
-/* A member keeps its partitions while the coordinator is unknown. */
-static bool has_partitions(const struct kafka_member *m)
+static const struct kafka_partitions none = {{0}};
+
+/* ---- Partitions ---------------------------------------------------------------------------- */
+
+static void set_joined(struct kafka_consumer *c, struct sim_env *env, bool joined)
 {
-    return (m->state == KAFKA_MEMBER || m->state == KAFKA_REJOINS) && m->count > 0;
-}
-
-static void drop_partitions(struct kafka_member *m, struct sim_env *env)
-{
-    m->idle_ns = m->idle ? m->idle_ns : sim_monotonic_ns(env);
-    m->idle = true;
-    m->count = 0;
-}
-
-/* ---- Requests ------------------------------------------------------------------------------ */
-
-static void send(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes,
-                 uint32_t broker, uint32_t message, const struct kafka_out *more)
-{
-    struct kafka_out out = {.capacity = 28 + (more ? more->size : 0)};
-    out.bytes = sim_alloc(env, out.capacity);
-    if (out.bytes) {
-        m->self.number++;
-        kafka_put_group_request(&out, &m->self);
-        if (more) {
-            kafka_put_bytes(&out, more->bytes, more->size);
-        }
-        sim_send_as(env, kafka_routes_node(routes, env, broker), &kafka_protocol, message,
-                    out.bytes, out.size);
-        sim_release(env, out.bytes);
+    if (joined != c->group.joined) {
+        c->group.joined = joined;
+        kafka_consumer_observe(
+            c, env,
+            (struct kafka_observation){.what = joined ? KAFKA_SAW_JOINED : KAFKA_SAW_JOINING});
     }
 }
 
-static void ask(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes,
-                uint32_t message, uint64_t patience_ns)
+static void drop(struct kafka_consumer *c, struct sim_env *env, uint32_t partition)
 {
-    send(m, env, routes, (uint32_t)m->coordinator, message, NULL);
-    sim_timer_set(env, m->timers + TIMER_RETRY, patience_ns);
+    struct kafka_position *position = &c->positions[partition];
+    if (position->state != KAFKA_UNASSIGNED) {
+        position->state = KAFKA_UNASSIGNED;
+        position->commits = position->asked = false;
+        kafka_consumer_observe(
+            c, env,
+            (struct kafka_observation){.what = KAFKA_SAW_REVOCATION, .partition = partition});
+    }
 }
 
-static void find(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes)
+static void lose_all(struct kafka_consumer *c, struct sim_env *env)
 {
-    const uint32_t brokers = sim_group_size_of(env, routes->brokers);
-    m->state = has_partitions(m) ? m->state : KAFKA_FINDING;
-    m->coordinator = -1;
-    send(m, env, routes, (uint32_t)sim_random_between(env, 0, brokers - 1), KAFKA_FIND_COORDINATOR,
-         NULL);
-    sim_timer_set(env, m->timers + TIMER_RETRY, SIM_S);
+    struct kafka_member *m = &c->group;
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        drop(c, env, i);
+        c->positions[i].left = (struct kafka_in){0};
+    }
+    set_joined(c, env, false);
+    m->subscription.owned = none;
+    m->generation = -1;
+    m->has_target = m->rejoins = false;
+    m->state = m->state >= KAFKA_CLOSING ? m->state : KAFKA_OUTSIDE;
 }
 
-static void lose_coordinator(struct kafka_member *m, struct sim_env *env)
+/* Begin to give up all partitions but `kept`; false if there are no others. */
+static bool revoke_except(struct kafka_consumer *c, struct sim_env *env,
+                          const struct kafka_partitions *kept)
 {
-    m->state = has_partitions(m) ? m->state : KAFKA_FINDING;
-    m->coordinator = -1;
-    sim_timer_set(env, m->timers + TIMER_RETRY, m->times.backoff_ns);
+    bool any = false;
+    if (consumer_setting(c, env, KAFKA_CONSUMER_AUTO_COMMIT)) {
+        kafka_commits_note(c, env);
+    }
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        struct kafka_position *position = &c->positions[i];
+        if (position->state != KAFKA_UNASSIGNED && !kafka_partitions_has(kept, i)) {
+            position->state = KAFKA_REVOKING;
+            if (!kafka_has_bug(c->bugs, KAFKA_M71_REVOKED_RECORDS)) {
+                position->left = (struct kafka_in){0};
+            }
+            any = true;
+        }
+    }
+    return any;
 }
 
-static void join(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes)
+static void apply_target(struct kafka_consumer *c, struct sim_env *env)
 {
-    uint8_t bytes[16];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
-    kafka_put32(&out, (int32_t)(m->times.session_ns / SIM_MS));
-    kafka_put32(&out, (int32_t)(m->times.poll_ns / SIM_MS));
-    kafka_put64(&out, (int64_t)m->times.instance);
-    drop_partitions(m, env);
-    if (m->coordinator < 0) {
-        find(m, env, routes);
+    struct kafka_member *m = &c->group;
+    /* In the classic protocol a second rebalance assigns the revoked partitions. */
+    m->rejoins = (revoke_except(c, env, &m->target) && !m->reconciles) || m->rejoins;
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        struct kafka_position *position = &c->positions[i];
+        if (position->state == KAFKA_UNASSIGNED && kafka_partitions_has(&m->target, i)) {
+            *position =
+                (struct kafka_position){.state = KAFKA_RESUMING, .buffer = position->buffer};
+            c->gained++;
+            kafka_consumer_observe(
+                c, env, (struct kafka_observation){.what = KAFKA_SAW_ASSIGNMENT, .partition = i});
+        }
+    }
+    m->subscription.owned = m->target;
+    m->subscription.generation = m->generation;
+    m->has_target = false;
+    m->assignments++;
+    set_joined(c, env, true);
+}
+
+void kafka_member_leave(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    lose_all(c, env);
+    m->leaving_id = m->id ? m->id : m->leaving_id;
+    m->id = 0;
+    if (m->channel.state == KAFKA_CHANNEL_ASKS) {
+        kafka_channel_pause(&m->channel, env);
+    }
+}
+
+/* ---- The next request ---------------------------------------------------------------------- */
+
+struct needs {
+    bool commit;
+    bool last_commit; /* Of a partition that is being revoked. */
+    bool offsets;
+};
+
+/* This also ends the revocations whose commit is over. */
+static struct needs review_positions(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct needs needs = {false, false, false};
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        const struct kafka_position *position = &c->positions[i];
+        if (position->state == KAFKA_REVOKING && !position->commits) {
+            drop(c, env, i);
+            c->group.heartbeat_due = c->group.heartbeat_due || c->group.reconciles;
+        }
+        needs.commit = needs.commit || position->commits;
+        needs.last_commit = needs.last_commit || position->state == KAFKA_REVOKING;
+        needs.offsets = needs.offsets || position->state == KAFKA_RESUMING;
+    }
+    return needs;
+}
+
+static void send_heartbeat(struct kafka_consumer *c, struct sim_env *env)
+{
+    c->group.heartbeat_due = false;
+    kafka_member_heartbeat(c, env);
+}
+
+void kafka_member_advance(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    const struct needs needs = review_positions(c, env);
+    void (*request)(struct kafka_consumer *, struct sim_env *) = NULL;
+    if (m->state == KAFKA_CLOSING && !needs.commit) {
+        m->state = KAFKA_CLOSED;
+        kafka_member_leave(c, env);
+    }
+    if (m->leaving_id) {
+        request = kafka_member_sign_off;
+    } else if (m->state == KAFKA_JOINING) {
+        request = needs.last_commit ? kafka_commits_send : kafka_member_join;
+    } else if (m->state == KAFKA_MEMBER || m->state == KAFKA_CLOSING) {
+        const bool fetches =
+            needs.offsets && (!needs.commit || m->channel.message == KAFKA_OFFSET_COMMIT);
+        request = m->heartbeat_due ? send_heartbeat
+                  : fetches        ? kafka_commits_fetch
+                  : needs.commit   ? kafka_commits_send
+                                   : NULL;
+    }
+    if (request && kafka_channel_ready(&m->channel, env)) {
+        request(c, env);
+    }
+}
+
+/* ---- The application ----------------------------------------------------------------------- */
+
+void kafka_member_poll(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    if (m->state == KAFKA_NO_GROUP) {
         return;
     }
-    m->state = KAFKA_JOINING;
-    send(m, env, routes, (uint32_t)m->coordinator, KAFKA_JOIN_GROUP, &out);
-    sim_timer_set(env, m->timers + TIMER_RETRY, m->times.poll_ns + ANSWER_NS);
+    if (consumer_setting(c, env, KAFKA_CONSUMER_AUTO_COMMIT) &&
+        sim_monotonic_ns(env) - m->committed_ns >
+            kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL)) {
+        kafka_commits_note(c, env);
+    }
+    if (m->has_target && !review_positions(c, env).last_commit) {
+        apply_target(c, env);
+    }
+    if (m->rejoins && m->subscription.assignor != KAFKA_COOPERATIVE_STICKY) {
+        (void)revoke_except(c, env, &none);
+        set_joined(c, env, false);
+    }
+    m->state = m->rejoins || m->state == KAFKA_OUTSIDE ? KAFKA_JOINING : m->state;
+    m->rejoins = false;
+    kafka_member_advance(c, env);
 }
 
-void kafka_member_commit(struct kafka_member *m, struct sim_env *env,
-                         const struct kafka_routes *routes, const struct kafka_out *offsets)
+void kafka_member_await_poll(struct kafka_consumer *c, struct sim_env *env)
 {
-    if ((m->state == KAFKA_MEMBER || m->state == KAFKA_REJOINS) && m->coordinator >= 0 &&
-        offsets->size > 0) {
-        send(m, env, routes, (uint32_t)m->coordinator, KAFKA_OFFSET_COMMIT, offsets);
+    if (c->group.channel.key) {
+        sim_timer_set(env, c->group.timers + TIMER_POLL,
+                      c->group.subscription.rebalance_ms * SIM_MS);
     }
 }
 
-/* ---- Answers ------------------------------------------------------------------------------- */
-
-/* Errors that end a state; true if there was one. */
-static bool failed(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes,
-                   int error)
+void kafka_consumer_close(struct kafka_consumer *c, struct sim_env *env)
 {
-    switch (error) {
-    case KAFKA_NONE:
-        return false;
-    case KAFKA_REBALANCE_IN_PROGRESS:
-        m->state = KAFKA_REJOINS;
-        break;
-    case KAFKA_UNKNOWN_MEMBER_ID:
-    case KAFKA_ILLEGAL_GENERATION: /* Its partitions now belong to other members. */
-        m->self.member = error == KAFKA_UNKNOWN_MEMBER_ID ? 0 : m->self.member;
-        drop_partitions(m, env);
-        m->state = KAFKA_REJOINS;
-        break;
-    default: /* Another broker is or will be the coordinator. */
-        lose_coordinator(m, env);
-        break;
+    if (c->group.state < KAFKA_CLOSING) {
+        (void)revoke_except(c, env, &none);
+        c->group.state = KAFKA_CLOSING;
+        kafka_member_advance(c, env);
     }
-    return true;
 }
 
-static void joined(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes,
-                   struct kafka_in *in)
+void kafka_consumer_restart(struct kafka_consumer *c, struct sim_env *env)
 {
-    m->self.member = (uint64_t)kafka_take64(in);
-    m->self.generation = kafka_take32(in);
-    m->first_request = m->self.number + 1;
-    m->state = KAFKA_SYNCING;
-    m->rebalances++;
-    ask(m, env, routes, KAFKA_SYNC_GROUP, m->times.poll_ns + ANSWER_NS);
-}
-
-static enum kafka_member_news take_answer(struct kafka_member *m, struct sim_env *env,
-                                          const struct kafka_routes *routes,
-                                          const struct sim_event *event, struct kafka_in *in)
-{
-    const int error = kafka_take32(in);
-    switch (event->message_kind) {
-    case KAFKA_FIND_COORDINATOR_RESPONSE:
-        m->coordinator = error ? -1 : kafka_take32(in);
-        if (m->coordinator < 0) {
-            sim_timer_set(env, m->timers + TIMER_RETRY, m->times.backoff_ns);
-        } else if (has_partitions(m)) { /* The new one has loaded the group. */
-            m->heard_ns = sim_monotonic_ns(env);
-            ask(m, env, routes, KAFKA_HEARTBEAT, m->times.heartbeat_ns);
-        } else {
-            join(m, env, routes);
-        }
-        break;
-    case KAFKA_JOIN_GROUP_RESPONSE:
-        if (!failed(m, env, routes, error)) {
-            joined(m, env, routes, in);
-        } else if (m->state == KAFKA_REJOINS) {
-            join(m, env, routes);
-        }
-        break;
-    case KAFKA_SYNC_GROUP_RESPONSE:
-        if (!failed(m, env, routes, error)) {
-            m->place = (uint32_t)kafka_take32(in);
-            m->count = (uint32_t)kafka_take32(in);
-            m->state = KAFKA_RESUMING;
-            ask(m, env, routes, KAFKA_OFFSET_FETCH, ANSWER_NS);
-        }
-        break;
-    case KAFKA_OFFSET_FETCH_RESPONSE:
-        if (!failed(m, env, routes, error)) {
-            m->state = KAFKA_MEMBER;
-            sim_timer_set(env, m->timers + TIMER_RETRY, m->times.heartbeat_ns);
-            return KAFKA_ASSIGNED;
-        }
-        break;
-    default: /* Heartbeat, OffsetCommit, LeaveGroup */
-        (void)failed(m, env, routes, error);
-        break;
-    }
-    return KAFKA_NOTHING_NEW;
+    assert(c->group.channel.key);
+    kafka_member_leave(c, env);
+    c->error = KAFKA_NONE;
+    c->group.state = KAFKA_OUTSIDE;
+    kafka_member_advance(c, env);
 }
 
 /* ---- Events -------------------------------------------------------------------------------- */
 
-/* A request has timed out, a pause is over, or a heartbeat is due. */
-static void woken(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes)
+static void take_error(struct kafka_consumer *c, struct sim_env *env, int error)
 {
-    const bool silent = sim_monotonic_ns(env) - m->heard_ns >= m->times.session_ns;
-    if (has_partitions(m) && m->coordinator >= 0 && !silent) {
-        ask(m, env, routes, KAFKA_HEARTBEAT, m->times.heartbeat_ns);
-    } else if (has_partitions(m) || m->state != KAFKA_REJOINS) { /* Else it waits for a poll. */
-        find(m, env, routes);
+    struct kafka_member *m = &c->group;
+    switch (error) {
+    case KAFKA_REBALANCE_IN_PROGRESS:
+        m->rejoins = m->state == KAFKA_MEMBER;
+        break;
+    case KAFKA_STALE_MEMBER_EPOCH: /* The commit is repeated with the new one. */
+        m->heartbeat_due = true;
+        break;
+    case KAFKA_UNRELEASED_INSTANCE_ID: /* Kafka's consumer fails, and is restarted until it works.
+                                        */
+        kafka_channel_pause(&m->channel, env);
+        break;
+    case KAFKA_UNKNOWN_MEMBER_ID:
+    case KAFKA_ILLEGAL_GENERATION:
+    case KAFKA_FENCED_MEMBER_EPOCH:
+        lose_all(c, env);
+        m->id = error == KAFKA_UNKNOWN_MEMBER_ID ? 0 : m->id;
+        break;
+    default:
+        kafka_consumer_fail(c, env, error);
+        break;
     }
 }
 
-/* The application has not polled for too long: leave, so that other members get its partitions. */
-static void leave(struct kafka_member *m, struct sim_env *env, const struct kafka_routes *routes)
+static void take_answer(struct kafka_consumer *c, struct sim_env *env, int error,
+                        struct kafka_in *answer)
 {
-    if (m->state == KAFKA_MEMBER || m->state == KAFKA_REJOINS) {
-        if (m->coordinator >= 0 && !m->times.instance) { /* A static member may come back. */
-            send(m, env, routes, (uint32_t)m->coordinator, KAFKA_LEAVE_GROUP, NULL);
-        }
-        m->self.member = 0;
-        drop_partitions(m, env);
-        m->state = KAFKA_REJOINS;
-        sim_timer_cancel(env, m->timers + TIMER_RETRY);
+    struct kafka_member *m = &c->group;
+    const uint32_t message = m->channel.message;
+    if (message == KAFKA_OFFSET_COMMIT && error != KAFKA_STALE_MEMBER_EPOCH) {
+        kafka_commits_ended(c);
+    }
+    if (error) {
+        take_error(c, env, error);
+    } else if (message == KAFKA_OFFSET_FETCH) {
+        kafka_commits_fetched(c, env, answer);
+    } else {
+        kafka_member_answered(c, env, answer);
+    }
+    if (message != KAFKA_OFFSET_COMMIT && message != KAFKA_OFFSET_FETCH) {
+        sim_timer_set(env, m->timers + TIMER_HEARTBEAT, m->heartbeat_ns);
     }
 }
 
-void kafka_member_close(struct kafka_member *m, struct sim_env *env,
-                        const struct kafka_routes *routes)
+bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
+                        const struct sim_event *event)
 {
-    leave(m, env, routes);
-    m->state = KAFKA_CLOSED;
-    sim_timer_cancel(env, m->timers + TIMER_RETRY);
-    sim_timer_cancel(env, m->timers + TIMER_POLL);
+    struct kafka_member *m = &c->group;
+    struct kafka_in answer;
+    int error = KAFKA_NONE;
+    const enum kafka_channel_news news =
+        kafka_channel_event(&m->channel, env, event, &error, &answer);
+    const uint32_t timer = event->kind == SIM_EVENT_TIMER ? event->timer - m->timers : TIMERS;
+    if (news == KAFKA_CHANNEL_ANSWERED) {
+        take_answer(c, env, error, &answer);
+    } else if (news != KAFKA_CHANNEL_IGNORED) { /* A heartbeat that has failed is repeated. */
+        m->heartbeat_due = m->heartbeat_due || m->channel.message == KAFKA_HEARTBEAT ||
+                           m->channel.message == KAFKA_CONSUMER_GROUP_HEARTBEAT;
+    } else if (timer == TIMER_HEARTBEAT) {
+        m->heartbeat_due = true;
+    } else if (timer != TIMER_POLL) {
+        return false;
+    } else if (!c->waits) {
+        sim_log(env, "the consumer leaves its group: max.poll.interval.ms is over");
+        kafka_member_leave(c, env);
+    }
+    kafka_member_advance(c, env);
+    return true;
 }
 
-/* Is this the answer to an outdated request, or for a former membership? */
-static bool is_late(const struct kafka_member *m, const struct sim_env *env,
-                    const struct kafka_routes *routes, const struct sim_event *event,
-                    int32_t number)
+void kafka_member_boot(struct kafka_consumer *c, struct sim_env *env)
 {
-    if (event->message_kind == KAFKA_FIND_COORDINATOR_RESPONSE) {
-        return number != m->self.number;
+    struct kafka_member *m = &c->group;
+    struct kafka_subscription *s = &m->subscription;
+    const char *instance = sim_setting_text(env, c->settings + KAFKA_CONSUMER_INSTANCE);
+    char name[128];
+    (void)snprintf(name, sizeof name, "%.100s-%u", instance,
+                   sim_self(env) - sim_group_member(env, 0));
+    kafka_channel_boot(&m->channel, env, sim_setting_text(env, c->settings + KAFKA_CONSUMER_GROUP),
+                       false);
+    m->timers = sim_timers(env, TIMERS);
+    m->reconciles = consumer_setting(c, env, KAFKA_CONSUMER_PROTOCOL) != 0;
+    m->heartbeat_ns = kafka_ms(env, c->settings + KAFKA_CONSUMER_HEARTBEAT);
+    s->session_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_SESSION);
+    s->rebalance_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_POLL_INTERVAL);
+    s->instance = *instance ? sim_hash_name(name) : 0;
+    s->assignor =
+        kafka_assignor_named(sim_setting_text(env, c->settings + KAFKA_CONSUMER_STRATEGY));
+    if (m->reconciles) {
+        s->assignor =
+            consumer_setting(c, env, KAFKA_CONSUMER_REMOTE_ASSIGNOR) ? KAFKA_RANGE : KAFKA_STICKY;
     }
-    if (m->coordinator < 0 ||
-        event->from != kafka_routes_node(routes, env, (uint32_t)m->coordinator)) {
-        return true;
-    }
-    return event->message_kind == KAFKA_OFFSET_COMMIT_RESPONSE ||
-                   event->message_kind == KAFKA_HEARTBEAT_RESPONSE
-               ? !has_partitions(m) || number < m->first_request
-               : number != m->self.number;
-}
-
-void kafka_member_polled(struct kafka_member *m, struct sim_env *env,
-                         const struct kafka_routes *routes)
-{
-    m->polled_ns = sim_monotonic_ns(env);
-    if (m->state != KAFKA_NO_GROUP) {
-        sim_timer_set(env, m->timers + TIMER_POLL, m->times.poll_ns);
-    }
-    if (m->state == KAFKA_REJOINS) {
-        join(m, env, routes);
-    }
-}
-
-enum kafka_member_news kafka_member_event(struct kafka_member *m, struct sim_env *env,
-                                          const struct kafka_routes *routes,
-                                          const struct sim_event *event, struct kafka_in *offsets)
-{
-    if (m->state == KAFKA_NO_GROUP || m->state == KAFKA_CLOSED) {
-        return KAFKA_NOT_ITS_OWN;
-    }
-    if (event->kind == SIM_EVENT_TIMER && event->timer - m->timers < TIMERS) {
-        (event->timer == m->timers + TIMER_RETRY ? woken : leave)(m, env, routes);
-        return KAFKA_NOTHING_NEW;
-    }
-    if (event->kind == SIM_EVENT_CLOSED && m->coordinator >= 0 &&
-        event->from == kafka_routes_node(routes, env, (uint32_t)m->coordinator)) {
-        lose_coordinator(m, env);
-        return KAFKA_NOT_ITS_OWN; /* Other parts of the node need the event, too. */
-    }
-    if (event->kind == SIM_EVENT_MESSAGE &&
-        event->message_kind >= KAFKA_FIND_COORDINATOR_RESPONSE &&
-        event->message_kind <= KAFKA_OFFSET_FETCH_RESPONSE) {
-        *offsets = kafka_in(event->data, event->size_bytes);
-        const int32_t number = kafka_take32(offsets);
-        if (is_late(m, env, routes, event, number)) {
-            return KAFKA_NOTHING_NEW;
-        }
-        m->heard_ns = sim_monotonic_ns(env);
-        return take_answer(m, env, routes, event, offsets);
-    }
-    return KAFKA_NOT_ITS_OWN;
-}
-
-void kafka_member_boot(struct kafka_member *m, struct sim_env *env,
-                       const struct kafka_routes *routes, const char *group,
-                       const struct kafka_member_times *times)
-{
-    *m = (struct kafka_member){
-        .times = *times, .coordinator = -1, .timers = sim_timers(env, TIMERS)};
-    if (*group) {
-        drop_partitions(m, env);
-        m->self.group = sim_hash_name(group);
-        m->self.hash = kafka_java_hash(group);
-        find(m, env, routes);
-        kafka_member_polled(m, env, routes);
+    if (m->channel.key) {
+        m->state = KAFKA_OUTSIDE;
+        kafka_consumer_observe(c, env, (struct kafka_observation){.what = KAFKA_SAW_JOINING});
     }
 }

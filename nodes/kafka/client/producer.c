@@ -2,7 +2,26 @@
 
 enum timer { TIMER_SEND, TIMER_ID, TIMERS };
 
-const char *const kafka_acks[] = {"0", "1", "all", NULL};
+const char *const kafka_acks[] = {"0", "1", "all", "-1", NULL};
+
+void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,
+                            const struct kafka_pending *batch, struct kafka_observation observation)
+{
+    observation.client = p->timers;
+    if (batch) {
+        observation.partition = p->routes.first + batch->partition;
+        observation.first_value = batch->values ? sim_get64(batch->values) : 0;
+        observation.created_ns = batch->created_ns;
+        observation.count = batch->count;
+        observation.error = batch->error;
+        observation.offset = batch->offset;
+        const uint64_t now_ns = sim_monotonic_ns(env);
+        observation.waited_ns = now_ns > batch->created_ns ? now_ns - batch->created_ns : 0;
+        observation.leader_epoch = batch->route.epoch;
+        observation.broker = (uint32_t)batch->route.leader;
+    }
+    sim_observe(env, p->routes.brokers, &observation);
+}
 
 void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint64_t due_ns)
 {
@@ -15,7 +34,7 @@ void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint6
 
 static void ask_for_id(struct kafka_producer *p, struct sim_env *env)
 {
-    if (is_idempotent(p, env) && p->id < 0 && !p->transactor.active) {
+    if (is_idempotent(p, env) && p->id < 0 && !p->transactional) {
         const uint32_t count = sim_group_size_of(env, p->routes.brokers);
         const uint32_t broker = (uint32_t)sim_random_between(env, 0, count - 1);
         uint8_t number[4];
@@ -58,7 +77,7 @@ static bool message_came(struct kafka_producer *p, struct sim_env *env,
         own = take_id(p, event);
     } else if (kafka_routes_event(&p->routes, env, event)) {
         kafka_producer_know_topic(p, env);
-        kafka_producer_ask_for_successors(p, env);
+        p->closed &= ~(UINT64_C(1) << kafka_routes_place(&p->routes, env, event->from));
         p->silent = 0;
         own = true;
     }
@@ -71,21 +90,17 @@ static bool message_came(struct kafka_producer *p, struct sim_env *env,
 bool kafka_producer_event(struct kafka_producer *p, struct sim_env *env,
                           const struct sim_event *event)
 {
-    uint32_t request = 0;
-    const enum kafka_transactor_news news =
-        kafka_transactor_event(&p->transactor, env, &p->routes, event, &request);
-    if (news == KAFKA_ANSWERED) {
-        kafka_producer_coordinated(p, env, request);
+    if (p->transactional && kafka_producer_txn_event(p, env, event)) {
         kafka_producer_send_all(p, env);
-    }
-    if (news != KAFKA_NOT_THE_TRANSACTORS) {
         return true;
     }
     if (event->kind == SIM_EVENT_CLOSED) {
         const uint32_t broker = kafka_routes_place(&p->routes, env, event->from);
         kafka_producer_connection_closed(p, env, broker);
         if (broker < sim_group_size_of(env, p->routes.brokers)) {
-            kafka_producer_leader_died(p, env, broker);
+            /* Without answers it would not notice that its records go nowhere. */
+            p->closed |= acks_of(p, env) == 0 ? UINT64_C(1) << broker : 0;
+            kafka_routes_doubt(&p->routes, env);
         }
         kafka_producer_send_all(p, env);
         (void)kafka_routes_event(&p->routes, env, event);
@@ -109,18 +124,15 @@ bool kafka_producer_event(struct kafka_producer *p, struct sim_env *env,
     return true;
 }
 
-void kafka_producer_boot(struct kafka_producer *p, struct sim_env *env, uint32_t first_setting)
+void kafka_producer_boot(struct kafka_producer *p, struct sim_env *env, uint32_t first_setting,
+                         uint32_t topic)
 {
     *p = (struct kafka_producer){.settings = first_setting,
                                  .timers = sim_timers(env, TIMERS),
                                  .due_ns = SIM_NEVER,
                                  .id = -1};
-    p->request_number = (int32_t)(p->timers << 20); /* Unique among the producers of this node. */
-    p->routes.brokers = (uint32_t)setting(p, env, KAFKA_PRODUCER_SERVERS);
-    p->routes.topic = first_setting + KAFKA_PRODUCER_TOPIC;
-    p->routes.backoff_ns = setting_ns(p, env, KAFKA_PRODUCER_BACKOFF);
-    p->routes.age_ns = setting_ns(p, env, KAFKA_PRODUCER_METADATA_AGE);
-    kafka_routes_boot(&p->routes, env);
-    kafka_producer_begin_transactions(p, env);
+    p->request_number = kafka_first_request(env);
+    kafka_routes_boot(&p->routes, env, topic);
+    kafka_producer_txn_boot(p, env);
     ask_for_id(p, env);
 }

@@ -1,205 +1,148 @@
-/* Kafka's producer, as a part of any node's state.
+/* Kafka's producer for one topic, as a part of any node's state; see client.h for what the kind
+ * needs.
  *
- * Typical use, in a kind that lists kafka_protocol among its protocols and has
- * KAFKA_PRODUCER_SETTINGS(FIRST) among its settings:
- *
- *     struct shop { struct kafka_producer payments; ... };
- *
- *     kafka_producer_boot(&s->payments, env, FIRST);           // on SIM_EVENT_BOOT
+ *     kafka_producer_boot(&s->payments, env, FIRST, TOPIC);   // on SIM_EVENT_BOOT
  *     kafka_producer_send(&s->payments, env, customer, value, 200);
- *     if (kafka_producer_event(&s->payments, env, event)) {    // on every other event
- *         struct kafka_report report;
- *         while (kafka_producer_report(&s->payments, env, &report)) {
- *             ... report.count records are written, or report.error says why not ...
- *         }
+ *
+ *     kafka_producer_event(&s->payments, env, event);         // on every other event
+ *     struct kafka_report report;
+ *     while (kafka_producer_report(&s->payments, env, &report)) {
+ *         ... report.count records are written, or report.error says why not ...
  *     }
  *
  * Records wait in a batch for each partition. A batch is sent when it is full or linger.ms is over,
- * and again after an error, until delivery.timeout.ms is over. Then it is unknown whether it was
- * written.
+ * and again after an error, until delivery.timeout.ms is over.
  *
  * With a transactional.id records are sent between kafka_producer_begin() and
  * kafka_producer_end(). */
 #ifndef NODES_KAFKA_CLIENT_PRODUCER_H
 #define NODES_KAFKA_CLIENT_PRODUCER_H
 
-#include "nodes/kafka/client/routes.h"
-#include "nodes/kafka/client/transactor.h"
-#include "nodes/kafka/common/errors.h"
-#include "nodes/kafka/common/protocol.h"
-#include "nodes/kafka/common/settings.h"
-#include "nodes/kafka/log/batch.h"
+#include "nodes/kafka/client/consumer.h"
 
 enum kafka_producer_setting {
-    KAFKA_PRODUCER_SERVERS,
-    KAFKA_PRODUCER_TOPIC,
     KAFKA_PRODUCER_ACKS,
     KAFKA_PRODUCER_IDEMPOTENCE,
     KAFKA_PRODUCER_RETRIES,
+    KAFKA_PRODUCER_BACKOFF_MAX,
     KAFKA_PRODUCER_DELIVERY_TIMEOUT,
-    KAFKA_PRODUCER_REQUEST_TIMEOUT,
     KAFKA_PRODUCER_LINGER,
     KAFKA_PRODUCER_BATCH_SIZE,
     KAFKA_PRODUCER_BUFFER,
     KAFKA_PRODUCER_IN_FLIGHT,
-    KAFKA_PRODUCER_BACKOFF,
-    KAFKA_PRODUCER_BACKOFF_MAX,
-    KAFKA_PRODUCER_METADATA_AGE,
     KAFKA_PRODUCER_TRANSACTIONAL_ID,
     KAFKA_PRODUCER_TRANSACTION_TIMEOUT,
     KAFKA_PRODUCER_SETTING_COUNT
 };
 
-extern const char *const kafka_acks[]; /* "0", "1", "all" */
+extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-1" */
 
-/* Its settings in a kind's table, from `first` on. */
-#define KAFKA_PRODUCER_SETTINGS(first)                                                             \
-    [(first) +                                                                                     \
-        KAFKA_PRODUCER_SERVERS] = KAFKA_SERVERS("bootstrap.servers", "the group of the brokers"),  \
-        [(first) + KAFKA_PRODUCER_TOPIC] = {.name = "topic",                                       \
-                                            .type = SIM_SETTING_TEXT,                              \
-                                            .standard = {-1, -1},                                  \
-                                            .summary = "the topic to write to"},                   \
-        [(first) + KAFKA_PRODUCER_ACKS] =                                                          \
-            {.name = "acks",                                                                       \
-             .type = SIM_SETTING_CHOICE,                                                           \
-             .standard = {2, 2},                                                                   \
-             .choices = kafka_acks,                                                                \
-             .summary = "who has a record when it counts as written: 0 nobody, 1 the leader, all " \
-                        "every in-sync replica"},                                                  \
-        [(first) + KAFKA_PRODUCER_IDEMPOTENCE] = KAFKA_FLAG(                                       \
-            "enable.idempotence", 1, "a record that is sent again is written once, and in order"), \
-        [(first) + KAFKA_PRODUCER_RETRIES] =                                                       \
-            KAFKA_NUMBER("retries", INT32_MAX, 0, "how often a batch is sent again"),              \
-        [(first) + KAFKA_PRODUCER_DELIVERY_TIMEOUT] =                                              \
-            KAFKA_NUMBER("delivery.timeout.ms", 120000, 1, "after this a record is given up"),     \
-        [(first) + KAFKA_PRODUCER_REQUEST_TIMEOUT] = KAFKA_NUMBER(                                 \
-            "request.timeout.ms", 30000, 1, "a request without an answer has failed after this"),  \
-        [(first) + KAFKA_PRODUCER_LINGER] =                                                        \
-            KAFKA_NUMBER("linger.ms", 5, 0, "a batch waits this long for more records"),           \
-        [(first) + KAFKA_PRODUCER_BATCH_SIZE] =                                                    \
-            KAFKA_NUMBER("batch.size", 16384, 0, "bytes of a batch"),                              \
-        [(first) + KAFKA_PRODUCER_BUFFER] = KAFKA_NUMBER(                                          \
-            "buffer.memory", 33554432, 1, "bytes that may wait to be sent, over all partitions"),  \
-        [(first) + KAFKA_PRODUCER_IN_FLIGHT] =                                                     \
-            KAFKA_NUMBER("max.in.flight.requests.per.connection", 5, 1,                            \
-                         "requests to a broker that may wait for answers"),                        \
-        [(first) + KAFKA_PRODUCER_BACKOFF] =                                                       \
-            KAFKA_NUMBER("retry.backoff.ms", 100, 0,                                               \
-                         "pause before a batch is sent again, doubled "                            \
-                         "each time"),                                                             \
-        [(first) + KAFKA_PRODUCER_BACKOFF_MAX] =                                                   \
-            KAFKA_NUMBER("retry.backoff.max.ms", 1000, 0, "the longest such pause"),               \
-        [(first) + KAFKA_PRODUCER_METADATA_AGE] = KAFKA_NUMBER(                                    \
-            "metadata.max.age.ms", 300000, 1, "the leaders are asked for this often"),             \
-        [(first) + KAFKA_PRODUCER_TRANSACTIONAL_ID] =                                              \
-            {.name = "transactional.id",                                                           \
-             .type = SIM_SETTING_TEXT,                                                             \
-             .standard = {-1, -1},                                                                 \
-             .minimum = -1,                                                                        \
-             .summary =                                                                            \
-                 "records are written in transactions; members of a group add their number"},      \
-        [(first) + KAFKA_PRODUCER_TRANSACTION_TIMEOUT] = KAFKA_NUMBER(                             \
-            "transaction.timeout.ms", 60000, 1, "the coordinator aborts what lasts longer")
+/* Its rows of a kind's settings, from `first` on, in the order of the enum. */
+/* clang-format off */
+#define KAFKA_PRODUCER_SETTINGS(first) [first] = \
+    KAFKA_CHOICE_SETTING("acks", kafka_acks, 2, \
+        "a record counts as written when it is sent (0), on the leader (1), or in the ISR (all)"), \
+    KAFKA_FLAG("enable.idempotence", 1, "a record that is sent again is written once, in order"), \
+    KAFKA_NUMBER("retries", INT32_MAX, 0, "how often a batch is sent again"), \
+    KAFKA_NUMBER("retry.backoff.max.ms", 1000, 0, "the pause between retries doubles up to this"), \
+    KAFKA_NUMBER("delivery.timeout.ms", 120000, 1, "after this a record is given up"), \
+    KAFKA_NUMBER("linger.ms", 5, 0, "a batch waits this long for more records"), \
+    KAFKA_NUMBER("batch.size", 16384, 0, "bytes of a batch"), \
+    KAFKA_NUMBER("buffer.memory", 33554432, 1, "bytes that may wait, over all partitions"), \
+    KAFKA_NUMBER("max.in.flight.requests.per.connection", 5, 1, \
+        "requests to a broker that may wait for answers"), \
+    KAFKA_NAME_SETTING("transactional.id", \
+        "records are written in transactions; in a group of several nodes each adds its number"), \
+    KAFKA_NUMBER("transaction.timeout.ms", 60000, 1, "the coordinator aborts longer transactions")
+/* clang-format on */
 
-struct kafka_pending { /* A batch that waits or is in flight. */
-    struct kafka_pending *next;
-    uint32_t partition; /* Within the topic. */
-    uint32_t count;
-    uint32_t capacity;
-    uint32_t size_bytes; /* Of its records, including their payload. */
+struct kafka_report { /* The outcome of a batch. */
+    int error;
+    bool in_doubt; /* It may be written in spite of the error. */
     uint32_t attempts;
-    int32_t sequence; /* -1: none yet. A retry keeps it, and the epoch. */
-    int32_t epoch;
-    int32_t request; /* Number of the request that carries it; 0: it waits. */
-    uint64_t created_ns;
-    uint64_t due_ns; /* When to send it. */
-    uint8_t *values;
-    int32_t error;
-    int32_t leader_epoch;
-    int64_t offset;
-};
-
-struct kafka_lane { /* The state for one partition. */
-    int32_t epoch;  /* Of the sequence numbers. */
-    int32_t next_sequence;
-    int32_t last_acked;  /* The last one acknowledged; -1: none. */
-    bool unresolved;     /* A batch may or may not be written, so the next sequence is unknown. */
-    bool renumbers;      /* The broker rejects its sequences: renumber. */
-    bool joins;          /* Being registered in the transaction, */
-    bool joined;         /* and registered. */
-    int32_t least_epoch; /* With acks=0: wait for a leader of at least this epoch. */
-    struct kafka_pending *first; /* In the order of their records. */
-    struct kafka_pending *last;
-};
-
-struct kafka_request { /* In flight. */
-    int32_t number;
-    uint32_t broker;
-    uint64_t deadline_ns;
-};
-
-struct kafka_report {   /* The outcome of a batch. */
-    int error;          /* KAFKA_REQUEST_TIMED_OUT: they may or may not be written. */
     uint32_t partition; /* Over all topics. */
-    int32_t leader_epoch;
-    int64_t offset; /* Of the first; -1: not told. */
+    int64_t offset;     /* Of the first record; -1: unknown. */
     uint32_t count;
     const uint8_t *values; /* Words of 8 bytes, borrowed until the next call. */
-    uint64_t created_ns;
 };
 
-enum kafka_producer_phase { /* Of transactions. */
-                            KAFKA_PRODUCER_STARTS,
-                            KAFKA_PRODUCER_READY, /* For kafka_producer_begin(). */
-                            KAFKA_PRODUCER_OPEN,
-                            KAFKA_PRODUCER_ENDS,
-                            KAFKA_PRODUCER_IS_FENCED /* Permanently: another producer has its
-                                                      * transactional.id. */
+/* Of a producer with a transactional.id. */
+enum kafka_producer_phase {
+    KAFKA_PRODUCER_STARTS,
+    KAFKA_PRODUCER_READY, /* For kafka_producer_begin(). */
+    KAFKA_PRODUCER_OPEN,
+    KAFKA_PRODUCER_ENDS,
+    KAFKA_PRODUCER_FAILED /* By a fatal `error`, such as PRODUCER_FENCED, until it is restarted. */
+};
+
+struct kafka_producer_txn {
+    struct kafka_channel channel;
+    struct kafka_channel group; /* To the coordinator of the consumer whose offsets it commits. */
+    uint32_t version;           /* The cluster's transaction.version. */
+    bool started;               /* The coordinator may know of this transaction. */
+    struct kafka_out offsets;   /* Owned, until they are in the transaction. */
+    bool group_added;
+    int64_t member;
+    int32_t generation;
 };
 
 struct kafka_producer {
+    /* For the application to read: */
+    bool transactional;
+    enum kafka_producer_phase phase;
+    int error;               /* Of the last transaction, which then can only be aborted. */
+    bool committed;          /* The outcome of the last transaction, once the phase is READY. */
+    uint64_t buffered_bytes; /* 0: all records have their reports. */
+
+    uint64_t bugs;     /* enum kafka_producer_bug; the kind may set it after the boot. */
     uint32_t settings; /* The first of its own. */
     uint32_t timers;
+    uint64_t due_ns; /* When its timer fires. */
     struct kafka_routes routes;
     struct kafka_lane *lanes; /* By partition; NULL: the topic is not known yet. */
-    uint32_t sticky; /* The partition for records without a key, until batch.size bytes were sent to
-                      * it. */
-    uint32_t sticky_bytes;
-    uint64_t buffered_bytes;
-    uint64_t due_ns; /* When its timer fires. */
+    uint32_t sticky;          /* The partition for records without a key, */
+    uint32_t sticky_bytes;    /* until these reach batch.size. */
+    uint64_t created_ns;      /* Of the last batch. */
     uint64_t silent; /* Bit i: broker i did not answer; ask others for metadata before using it. */
-    struct kafka_request *requests;
-    uint32_t request_count;
-    uint32_t request_capacity;
+    uint64_t closed; /* With acks=0: it has closed the connection, and not answered since. */
+    struct kafka_request *requests; /* In flight. */
+    uint32_t request_count, request_capacity;
     int32_t request_number;
-    struct kafka_transactor transactor;
-    enum kafka_producer_phase phase;
-    bool commits; /* The ending transaction is committed. */
-    bool failed;  /* The transaction can only be aborted. */
-    int64_t id;   /* -1: not idempotent, or none yet. */
+    int64_t id; /* -1: not idempotent, or none yet. */
     int32_t epoch;
-    struct kafka_pending *done; /* To be reported. */
+    struct kafka_producer_txn txn;
+    struct kafka_pending *done, *done_last; /* To be reported. */
     struct kafka_pending *reported;
 };
 
 #define KAFKA_NO_KEY UINT64_MAX
 
-void kafka_producer_boot(struct kafka_producer *p, struct sim_env *env, uint32_t first_setting);
-/* False if the topic is not known yet or buffer.memory is used up: try again later. */
-bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t key,
-                         uint64_t value, uint32_t size_bytes);
-/* Begin a transaction, in phase READY, and end it, in phase OPEN. If a record could not be written,
- * the transaction is aborted in any case; `commits` has the outcome when the phase is READY
- * again. */
-void kafka_producer_begin(struct kafka_producer *p);
-void kafka_producer_end(struct kafka_producer *p, struct sim_env *env, bool commit);
-/* Handle an event; false if the event is for another part of the node. */
+/* `first_setting`: as given to KAFKA_PRODUCER_SETTINGS. `topic`: a KAFKA_TOPIC_SETTING. */
+void kafka_producer_boot(struct kafka_producer *p, struct sim_env *env, uint32_t first_setting,
+                         uint32_t topic);
+/* Handle an event; false if another part of the node needs it. */
 bool kafka_producer_event(struct kafka_producer *p, struct sim_env *env,
                           const struct sim_event *event);
+/* Send a record of `size_bytes`, of which only the word `value` is stored. False if the topic is
+ * not known yet, buffer.memory is used up, or a transactional producer has no intact transaction.
+ */
+bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t key,
+                         uint64_t value, uint32_t size_bytes);
 /* Get the next finished batch; false if there is none. */
 bool kafka_producer_report(struct kafka_producer *p, struct sim_env *env,
                            struct kafka_report *report);
+
+/* Begin a transaction, in phase READY. */
+void kafka_producer_begin(struct kafka_producer *p, struct sim_env *env);
+/* Commit the consumer's last poll with the open transaction; at most once in each. The consumer
+ * must not be polled again before the transaction has ended. */
+void kafka_producer_send_offsets(struct kafka_producer *p, struct sim_env *env,
+                                 const struct kafka_consumer *consumer);
+/* End the open transaction. After an `error` it is aborted in any case. */
+void kafka_producer_end(struct kafka_producer *p, struct sim_env *env, bool commit);
+/* In phase FAILED: start like a new producer with the same transactional.id, which fences others.
+ */
+void kafka_producer_restart(struct kafka_producer *p, struct sim_env *env);
 
 /* Kafka's hash of keys, with its own seed. */
 int32_t kafka_murmur2(const uint8_t *bytes, uint32_t size);

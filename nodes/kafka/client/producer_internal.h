@@ -2,26 +2,71 @@
 #ifndef NODES_KAFKA_CLIENT_PRODUCER_INTERNAL_H
 #define NODES_KAFKA_CLIENT_PRODUCER_INTERNAL_H
 
+#include "nodes/kafka/checks/observation.h"
 #include "nodes/kafka/client/producer.h"
+#include "nodes/kafka/common/bugs.h"
+#include "nodes/kafka/log/sequence.h"
+#include "nodes/kafka/metadata/image.h"
 
-static const int32_t acks_value[] = {0, 1, -1};
+struct kafka_pending { /* A batch that waits or is in flight. */
+    struct kafka_pending *next;
+    uint32_t partition; /* Within the topic. */
+    uint32_t count;
+    uint32_t capacity;
+    uint32_t size_bytes; /* Of the values of its records. */
+    uint32_t attempts;
+    int32_t sequence; /* -1: none yet. A retry keeps it, and the epoch. */
+    int32_t epoch;
+    bool renumbered;
+    bool in_doubt;       /* An attempt may have written it. */
+    int32_t request;     /* Number of the request that carries it; 0: it waits. */
+    uint64_t created_ns; /* Differs between the batches of a producer. */
+    uint64_t due_ns;     /* When to send it. */
+    uint8_t *values;
+    int32_t error;
+    struct kafka_route route; /* Of the last attempt. */
+    int64_t offset;
+};
+
+struct kafka_lane { /* The state for one partition. */
+    int32_t epoch;  /* Of the sequence numbers. */
+    int32_t next_sequence;
+    int32_t last_acked;          /* The last one acknowledged; -1: none. */
+    bool unresolved;             /* A batch was given up, which the broker may or may not have. */
+    bool joins;                  /* AddPartitionsToTxn has named it, */
+    bool joined;                 /* and was answered. */
+    struct kafka_pending *first; /* In the order of their records. */
+    struct kafka_pending *last;
+};
+
+struct kafka_request { /* In flight. */
+    int32_t number;
+    uint32_t broker;
+    uint64_t deadline_ns;
+};
 
 static inline int64_t setting(const struct kafka_producer *p, const struct sim_env *env,
-                              uint32_t number)
+                              enum kafka_producer_setting number)
 {
     return sim_setting(env, p->settings + number);
 }
 
 static inline uint64_t setting_ns(const struct kafka_producer *p, const struct sim_env *env,
-                                  uint32_t number)
+                                  enum kafka_producer_setting number)
 {
-    return (uint64_t)setting(p, env, number) * SIM_MS;
+    return kafka_ms(env, p->settings + number);
+}
+
+/* 0, 1, or -1 for all. */
+static inline int32_t acks_of(const struct kafka_producer *p, const struct sim_env *env)
+{
+    const int32_t choice = (int32_t)setting(p, env, KAFKA_PRODUCER_ACKS);
+    return choice < 2 ? choice : -1;
 }
 
 static inline bool is_idempotent(const struct kafka_producer *p, const struct sim_env *env)
 {
-    return setting(p, env, KAFKA_PRODUCER_IDEMPOTENCE) &&
-           acks_value[setting(p, env, KAFKA_PRODUCER_ACKS)] < 0;
+    return setting(p, env, KAFKA_PRODUCER_IDEMPOTENCE) && acks_of(p, env) < 0;
 }
 
 static inline uint32_t lane_count(const struct kafka_producer *p)
@@ -29,23 +74,35 @@ static inline uint32_t lane_count(const struct kafka_producer *p)
     return p->lanes ? p->routes.count : 0;
 }
 
+/* producer.c. `batch` may be NULL. */
+void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint64_t due_ns);
+void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,
+                            const struct kafka_pending *batch,
+                            struct kafka_observation observation);
+
+/* accumulator.c */
 void kafka_producer_know_topic(struct kafka_producer *p, struct sim_env *env);
-void kafka_producer_finish(struct kafka_producer *p, struct kafka_pending *batch, int error);
+void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
+                           struct kafka_pending *batch, int error);
 void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env);
+
+/* retries.c */
 void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
                                 struct kafka_pending *batch, int error);
 void kafka_producer_resolve(struct kafka_producer *p);
+
+/* sender.c */
 void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env);
 bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
                                 const struct sim_event *event);
 void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *env,
                                       uint32_t broker);
-void kafka_producer_leader_died(struct kafka_producer *p, struct sim_env *env, uint32_t broker);
-void kafka_producer_ask_for_successors(struct kafka_producer *p, struct sim_env *env);
 void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *env);
-void kafka_producer_go_on(struct kafka_producer *p, struct sim_env *env);
-void kafka_producer_coordinated(struct kafka_producer *p, struct sim_env *env, uint32_t request);
-void kafka_producer_begin_transactions(struct kafka_producer *p, struct sim_env *env);
-void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint64_t due_ns);
+
+/* producer_txn.c */
+void kafka_producer_txn_boot(struct kafka_producer *p, struct sim_env *env);
+void kafka_producer_txn_advance(struct kafka_producer *p, struct sim_env *env);
+bool kafka_producer_txn_event(struct kafka_producer *p, struct sim_env *env,
+                              const struct sim_event *event);
 
 #endif

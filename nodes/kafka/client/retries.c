@@ -1,111 +1,144 @@
 /* What follows from the answer to a batch: success, another attempt, failure, or new sequence
- * numbers. */
+ * numbers. The rules are those of Kafka's TransactionManager. */
 #include "nodes/kafka/client/producer_internal.h"
+
+enum { RETRIABLE = 1, STALE_ROUTE = 2, IN_DOUBT = 4 };
+
+static uint32_t meaning_of(int error)
+{
+    switch (error) {
+    case KAFKA_NOT_LEADER_OR_FOLLOWER:
+    case KAFKA_NETWORK_EXCEPTION:
+    case KAFKA_KAFKA_STORAGE_ERROR:
+        return RETRIABLE | STALE_ROUTE | IN_DOUBT;
+    case KAFKA_UNKNOWN_TOPIC_OR_PARTITION:
+    case KAFKA_LEADER_NOT_AVAILABLE:
+    case KAFKA_FENCED_LEADER_EPOCH:
+        return RETRIABLE | STALE_ROUTE;
+    case KAFKA_REQUEST_TIMED_OUT:
+    case KAFKA_NOT_ENOUGH_REPLICAS_AFTER_APPEND:
+        return RETRIABLE | IN_DOUBT;
+    case KAFKA_CORRUPT_MESSAGE:
+    case KAFKA_NOT_ENOUGH_REPLICAS:
+    case KAFKA_CONCURRENT_TRANSACTIONS:
+    case KAFKA_COORDINATOR_LOAD_IN_PROGRESS:
+    case KAFKA_COORDINATOR_NOT_AVAILABLE:
+    case KAFKA_NOT_COORDINATOR:
+        return RETRIABLE;
+    default:
+        return 0;
+    }
+}
 
 static void try_again(struct kafka_producer *p, struct sim_env *env, struct kafka_pending *batch)
 {
     const uint64_t most_ns = setting_ns(p, env, KAFKA_PRODUCER_BACKOFF_MAX);
     const uint32_t doubled = batch->attempts < 10 ? batch->attempts - 1 : 10;
-    uint64_t pause_ns = setting_ns(p, env, KAFKA_PRODUCER_BACKOFF) << doubled;
-    pause_ns = pause_ns < most_ns ? pause_ns : most_ns;
-    pause_ns = pause_ns * 4 / 5 + sim_random_between(env, 0, pause_ns * 2 / 5);
-    batch->request = 0;
+    uint64_t pause_ns = kafka_ms(env, KAFKA_CLIENT_BACKOFF);
+    if (kafka_has_rule(kafka_rules(sim_setting(env, KAFKA_CLIENT_VERSION)),
+                       KAFKA_RULE_EXPONENTIAL_BACKOFF)) {
+        pause_ns = pause_ns << doubled < most_ns ? pause_ns << doubled : most_ns;
+        pause_ns = pause_ns * 4 / 5 + sim_random_between(env, 0, pause_ns * 2 / 5);
+    }
     batch->due_ns = sim_monotonic_ns(env) + pause_ns;
     kafka_producer_wake_at(p, env, batch->due_ns);
 }
 
-static bool is_retriable(int error)
+/* ---- Sequence numbers ---------------------------------------------------------------------- */
+
+static void swap_first_two(struct kafka_lane *lane)
 {
-    switch (error) {
-    case KAFKA_CORRUPT_MESSAGE:
-    case KAFKA_UNKNOWN_TOPIC_OR_PARTITION:
-    case KAFKA_LEADER_NOT_AVAILABLE:
-    case KAFKA_NOT_LEADER_OR_FOLLOWER:
-    case KAFKA_REQUEST_TIMED_OUT:
-    case KAFKA_NETWORK_EXCEPTION:
-    case KAFKA_NOT_ENOUGH_REPLICAS:
-    case KAFKA_NOT_ENOUGH_REPLICAS_AFTER_APPEND:
-    case KAFKA_KAFKA_STORAGE_ERROR:
-    case KAFKA_FENCED_LEADER_EPOCH:
-        return true;
-    default:
-        return false;
+    struct kafka_pending *first = lane->first;
+    lane->first = first->next;
+    first->next = lane->first->next;
+    lane->first->next = first;
+    lane->last = first->next ? lane->last : first;
+}
+
+/* Number the unfinished batches of a partition from 0, in a new epoch (KIP-360).
+ *
+ * This assumes that the leader has none of them. It may have some if it has forgotten them, because
+ * more than five were unanswered (KAFKA-9199), or if it took a later one as the first of a producer
+ * that it did not know (KAFKA-14359). */
+static void renumber(struct kafka_producer *p, struct sim_env *env, struct kafka_lane *lane)
+{
+    uint32_t count = 0;
+    for (const struct kafka_pending *b = lane->first; b && b->sequence >= 0; b = b->next) {
+        count++;
     }
-}
-
-static bool is_next(const struct kafka_lane *lane, const struct kafka_pending *batch)
-{
-    return batch->epoch == lane->epoch &&
-           (uint32_t)batch->sequence == (((uint32_t)lane->last_acked + 1) & INT32_MAX);
-}
-
-static void acknowledged(struct kafka_producer *p, struct kafka_pending *batch)
-{
-    struct kafka_lane *lane = &p->lanes[batch->partition];
-    if (batch->sequence >= 0 && batch->epoch == lane->epoch) {
-        const int32_t last = (int32_t)(((uint32_t)batch->sequence + batch->count - 1) & INT32_MAX);
-        lane->last_acked = last > lane->last_acked ? last : lane->last_acked;
+    const bool blind = count > KAFKA_BATCHES_KEPT || lane->last_acked < 0 ||
+                       lane->last_acked >= lane->first->sequence;
+    if (count > 1 && kafka_has_bug(p->bugs, KAFKA_M49_RENUMBER_UNORDERED)) {
+        swap_first_two(lane);
     }
-    kafka_producer_finish(p, batch, KAFKA_NONE);
-}
-
-/* The broker lacks an earlier batch. If that batch is still pending, this one only arrived early.
- * Otherwise the broker would accept no sequence number except in a new epoch (KIP-360). */
-static void out_of_order(struct kafka_producer *p, struct sim_env *env, struct kafka_pending *batch)
-{
-    struct kafka_lane *lane = &p->lanes[batch->partition];
-    lane->renumbers = lane->renumbers || lane->unresolved || is_next(lane, batch);
-    try_again(p, env, batch);
-}
-
-void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
-                                struct kafka_pending *batch, int error)
-{
-    const bool may_retry = batch->attempts <= (uint64_t)setting(p, env, KAFKA_PRODUCER_RETRIES);
-    if (error == KAFKA_NONE || error == KAFKA_DUPLICATE_SEQUENCE_NUMBER) {
-        acknowledged(p, batch);
-    } else if (error == KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER && may_retry) {
-        out_of_order(p, env, batch);
-    } else if (is_retriable(error) && may_retry) {
-        try_again(p, env, batch);
-    } else {
-        p->lanes[batch->partition].unresolved = batch->sequence >= 0;
-        kafka_producer_finish(p, batch, error);
-    }
-    if (error == KAFKA_NOT_LEADER_OR_FOLLOWER || error == KAFKA_NETWORK_EXCEPTION ||
-        error == KAFKA_FENCED_LEADER_EPOCH || error == KAFKA_UNKNOWN_TOPIC_OR_PARTITION) {
-        kafka_routes_doubt(&p->routes, env);
-    }
-}
-
-/* Renumber all unfinished batches of a partition from 0, in a new epoch. Like Kafka's producer this
- * includes batches that may have been written, which creates duplicates. */
-static void renumber(struct kafka_producer *p, struct kafka_lane *lane)
-{
     lane->epoch = ++p->epoch;
     lane->next_sequence = 0;
     lane->last_acked = -1;
+    lane->unresolved = false;
     for (struct kafka_pending *b = lane->first; b && b->sequence >= 0; b = b->next) {
         b->epoch = lane->epoch;
         b->sequence = lane->next_sequence;
+        b->renumbered = true;
         lane->next_sequence += (int32_t)b->count;
+        if (blind) {
+            kafka_producer_observe(p, env, b,
+                                   (struct kafka_observation){.what = KAFKA_SAW_RENUMBERING});
+        }
     }
 }
 
-/* If a batch has perhaps not been written, the broker may see a gap before the next sequence
- * number. This can be resolved once the partition has no other batch in flight. */
+/* After OUT_OF_ORDER_SEQUENCE_NUMBER: does the leader lack a batch that will never come? Kafka
+ * answers in the order of the requests, so the answers to other batches are awaited first. */
+static bool has_gap(const struct kafka_lane *lane, const struct kafka_pending *batch)
+{
+    for (const struct kafka_pending *b = lane->first; b && b->sequence >= 0; b = b->next) {
+        if (b->request) {
+            return false;
+        }
+    }
+    if (lane->unresolved) {
+        return batch == lane->first;
+    }
+    return !batch->renumbered && batch->sequence - 1 == lane->last_acked;
+}
+
+/* A batch was given up. Unless a later one was acknowledged, the next needs a new epoch. */
 void kafka_producer_resolve(struct kafka_producer *p)
 {
     for (uint32_t i = 0; i < lane_count(p); i++) {
         struct kafka_lane *lane = &p->lanes[i];
-        const bool over = !lane->first || lane->first->sequence < 0;
-        if (lane->renumbers || (lane->unresolved && over)) {
-            if (p->transactor.active) {
-                p->failed = true;
-            } else if (lane->renumbers || lane->next_sequence != lane->last_acked + 1) {
-                renumber(p, lane);
-            }
-            lane->renumbers = lane->unresolved = false;
+        if (lane->unresolved && (!lane->first || lane->first->sequence < 0)) {
+            p->epoch += !p->transactional && lane->next_sequence - 1 != lane->last_acked;
+            lane->unresolved = false;
         }
+    }
+}
+
+/* ---- The end of an attempt ----------------------------------------------------------------- */
+
+void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
+                                struct kafka_pending *batch, int error)
+{
+    struct kafka_lane *lane = &p->lanes[batch->partition];
+    uint32_t meaning = meaning_of(error);
+    batch->request = 0;
+    batch->in_doubt = batch->in_doubt || (meaning & IN_DOUBT);
+    if (error == KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER) {
+        const bool gap = has_gap(lane, batch);
+        meaning = gap && p->transactional ? 0 : RETRIABLE;
+        if (gap && !p->transactional) {
+            renumber(p, env, lane);
+        }
+    } else if (error == KAFKA_NONE && batch->sequence >= 0) {
+        const int32_t last = (int32_t)(((uint32_t)batch->sequence + batch->count - 1) & INT32_MAX);
+        lane->last_acked = last > lane->last_acked ? last : lane->last_acked;
+    }
+    if ((meaning & RETRIABLE) && batch->attempts <= setting(p, env, KAFKA_PRODUCER_RETRIES)) {
+        try_again(p, env, batch);
+    } else {
+        kafka_producer_finish(p, env, batch, error);
+    }
+    if (meaning & STALE_ROUTE) {
+        kafka_routes_doubt(&p->routes, env);
     }
 }

@@ -25,7 +25,7 @@ void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env)
 {
     if (!routes->asking) {
         routes->asking = true;
-        sim_timer_set(env, routes->timer, routes->backoff_ns);
+        sim_timer_set(env, routes->timer, kafka_ms(env, KAFKA_CLIENT_BACKOFF));
     }
 }
 
@@ -50,13 +50,15 @@ static bool take_answer(struct kafka_routes *routes, struct sim_env *env,
         return false;
     }
     const int error = kafka_take32(&in);
-    routes->first = (uint32_t)kafka_take32(&in);
+    const uint32_t first = (uint32_t)kafka_take32(&in);
+    routes->first = routes->count == 0 ? first : routes->first;
     bool complete = !error && !in.bad && know_topic(routes, env, kafka_left(&in) / 8);
     for (uint32_t i = 0; complete && i < routes->count; i++) {
         struct kafka_route *route = &routes->list[i];
         const int32_t leader = kafka_take32(&in);
         const int32_t epoch = kafka_take32(&in);
-        if (epoch >= route->epoch) { /* Some brokers have older metadata (KAFKA-7738). */
+        /* Some brokers have older metadata (KAFKA-7738). */
+        if (epoch >= route->epoch && leader < (int32_t)sim_group_size_of(env, routes->brokers)) {
             *route = (struct kafka_route){leader, epoch};
         }
     }
@@ -64,7 +66,8 @@ static bool take_answer(struct kafka_routes *routes, struct sim_env *env,
         complete = routes->list[i].leader >= 0;
     }
     routes->asking = !complete;
-    sim_timer_set(env, routes->timer, complete ? routes->age_ns : routes->backoff_ns);
+    sim_timer_set(env, routes->timer,
+                  kafka_ms(env, complete ? KAFKA_CLIENT_METADATA_AGE : KAFKA_CLIENT_BACKOFF));
     return true;
 }
 
@@ -75,7 +78,7 @@ bool kafka_routes_event(struct kafka_routes *routes, struct sim_env *env,
         kafka_routes_ask(routes, env);
     } else if (event->kind == SIM_EVENT_CLOSED && routes->asking &&
                kafka_routes_place(routes, env, event->from) == routes->asked) {
-        sim_timer_set(env, routes->timer, routes->backoff_ns);
+        sim_timer_set(env, routes->timer, kafka_ms(env, KAFKA_CLIENT_BACKOFF));
     } else if (event->kind == SIM_EVENT_MESSAGE && event->message_kind == KAFKA_METADATA_RESPONSE &&
                routes->asking) {
         return take_answer(routes, env, event);
@@ -83,8 +86,10 @@ bool kafka_routes_event(struct kafka_routes *routes, struct sim_env *env,
     return false;
 }
 
-void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env)
+void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic)
 {
+    routes->brokers = (uint32_t)sim_setting(env, KAFKA_CLIENT_SERVERS);
+    routes->topic = topic;
     routes->timer = sim_timers(env, 1);
     kafka_routes_ask(routes, env);
 }

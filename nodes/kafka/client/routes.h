@@ -3,6 +3,7 @@
 #ifndef NODES_KAFKA_CLIENT_ROUTES_H
 #define NODES_KAFKA_CLIENT_ROUTES_H
 
+#include "nodes/kafka/client/client.h"
 #include "nodes/kafka/common/errors.h"
 #include "nodes/kafka/common/protocol.h"
 #include "nodes/kafka/common/wire.h"
@@ -16,8 +17,6 @@ struct kafka_routes {
     uint32_t brokers; /* The brokers' group. */
     uint32_t topic;   /* The setting that names it. */
     uint32_t timer;
-    uint64_t backoff_ns;
-    uint64_t age_ns; /* Always refresh the metadata after this time. */
     bool asking;
     uint32_t asked; /* The broker asked last. */
     uint32_t first; /* Partitions are numbered over all topics. */
@@ -25,7 +24,7 @@ struct kafka_routes {
     struct kafka_route *list;
 };
 
-void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env);
+void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic);
 void kafka_routes_ask(struct kafka_routes *routes, struct sim_env *env); /* Now. */
 /* A route seems wrong: refresh the metadata after the backoff, unless a request is in flight. */
 void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env);

@@ -17,20 +17,25 @@ static bool may_send(const struct kafka_producer *p, const struct kafka_lane *la
 
 /* The batch of a partition that is due now. If there is none, `*next_ns` is the time to check
  * again. */
-static struct kafka_pending *ready_batch(const struct kafka_producer *p, uint32_t partition,
-                                         uint64_t now_ns, uint64_t *next_ns)
+static struct kafka_pending *ready_batch(const struct kafka_producer *p, const struct sim_env *env,
+                                         uint32_t partition, uint64_t now_ns, uint64_t *next_ns)
 {
     const struct kafka_lane *lane = &p->lanes[partition];
     struct kafka_pending *batch = lane->first;
+    /* With one request in flight the partition is muted, even if its leader changes. */
+    if (batch && batch->request && setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) == 1 &&
+        !kafka_has_bug(p->bugs, KAFKA_M47_RETRY_REORDERS)) {
+        return NULL;
+    }
     while (batch && batch->request != 0) {
         batch = batch->next;
     }
-    if (!batch || p->routes.list[partition].epoch < lane->least_epoch ||
-        (p->id >= 0 && !may_send(p, lane, batch)) || (p->transactor.active && !lane->joined)) {
+    if (!batch || (p->id >= 0 && !may_send(p, lane, batch)) ||
+        (p->transactional && p->txn.version < 2 && !lane->joined)) {
         return NULL;
     }
     /* A new leader is tried at once (KIP-951). */
-    const bool moved = batch->attempts > 0 && p->routes.list[partition].epoch > batch->leader_epoch;
+    const bool moved = batch->attempts > 0 && p->routes.list[partition].epoch > batch->route.epoch;
     if (batch->due_ns > now_ns && !moved) {
         *next_ns = batch->due_ns < *next_ns ? batch->due_ns : *next_ns;
         return NULL;
@@ -51,14 +56,16 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
         batch->sequence = lane->next_sequence;
         lane->next_sequence = (int32_t)(((uint32_t)lane->next_sequence + batch->count) & INT32_MAX);
     }
-    const struct kafka_batch sent = {.count = batch->count,
-                                     .flags = p->transactor.active ? KAFKA_BATCH_TRANSACTIONAL : 0,
-                                     .producer = p->id,
-                                     .producer_epoch = batch->epoch,
-                                     .sequence = batch->sequence,
-                                     .created_ns = batch->created_ns,
-                                     .value_bytes = batch->size_bytes / batch->count,
-                                     .values = batch->values};
+    const struct kafka_batch sent = {
+        .count = batch->count,
+        .flags = p->transactional ? KAFKA_BATCH_TRANSACTIONAL : 0,
+        .producer =
+            kafka_has_bug(p->bugs, KAFKA_M51_IDEMPOTENCE_OFF) && !p->transactional ? -1 : p->id,
+        .producer_epoch = batch->epoch,
+        .sequence = batch->sequence,
+        .created_ns = batch->created_ns,
+        .value_bytes = batch->size_bytes / batch->count,
+        .values = batch->values};
     kafka_put32(out, (int32_t)(p->routes.first + batch->partition));
     kafka_batch_write(out, &sent);
 }
@@ -74,25 +81,25 @@ static uint32_t in_flight(const struct kafka_producer *p, uint32_t broker)
 
 static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker)
 {
-    if (p->request_count == p->request_capacity) {
-        const uint32_t capacity = p->request_capacity ? 2 * p->request_capacity : 8;
-        struct kafka_request *requests = sim_alloc(env, capacity * sizeof *requests);
-        if (!requests) {
-            return false;
-        }
-        if (p->request_count > 0) {
-            memcpy(requests, p->requests, p->request_count * sizeof *requests);
-        }
-        sim_release(env, p->requests);
-        p->requests = requests;
-        p->request_capacity = capacity;
+    if (!kafka_grow(env, &p->requests, &p->request_capacity, p->request_count,
+                    sizeof *p->requests)) {
+        return false;
     }
     const uint64_t deadline_ns =
-        sim_monotonic_ns(env) + setting_ns(p, env, KAFKA_PRODUCER_REQUEST_TIMEOUT);
+        sim_monotonic_ns(env) + kafka_ms(env, KAFKA_CLIENT_REQUEST_TIMEOUT);
     p->requests[p->request_count++] =
         (struct kafka_request){p->request_number, broker, deadline_ns};
     kafka_producer_wake_at(p, env, deadline_ns);
     return true;
+}
+
+static uint32_t traits_of(const struct kafka_producer *p, const struct sim_env *env)
+{
+    const int32_t acks = acks_of(p, env);
+    return (acks == 0 ? KAFKA_TRAIT_ACKS_0 : 0u) | (acks == 1 ? KAFKA_TRAIT_ACKS_1 : 0u) |
+           (p->id >= 0 ? KAFKA_TRAIT_IDEMPOTENT : 0u) |
+           (p->transactional ? KAFKA_TRAIT_TRANSACTIONAL : 0u) |
+           (setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) > 1 ? KAFKA_TRAIT_PIPELINED : 0u);
 }
 
 /* One request to a broker with a batch of each partition that it leads; false if there is none. */
@@ -102,31 +109,37 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     uint8_t bytes[PRODUCE_BYTES];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     const uint64_t now_ns = sim_monotonic_ns(env);
-    const int32_t acks = acks_value[setting(p, env, KAFKA_PRODUCER_ACKS)];
+    const int32_t acks = acks_of(p, env);
     kafka_put32(&out, p->request_number + 1);
     kafka_put32(&out, acks);
-    kafka_put32(&out, (int32_t)setting(p, env, KAFKA_PRODUCER_REQUEST_TIMEOUT));
+    kafka_put32(&out, (int32_t)sim_setting(env, KAFKA_CLIENT_REQUEST_TIMEOUT));
+    kafka_put64(&out, (int64_t)p->txn.channel.key);
+    kafka_put32(&out, p->txn.channel.hash);
     const uint32_t header = out.size;
     for (uint32_t i = 0; i < lane_count(p); i++) {
         const struct kafka_route *route = &p->routes.list[i];
         struct kafka_pending *batch =
-            route->leader == (int32_t)broker ? ready_batch(p, i, now_ns, next_ns) : NULL;
+            route->leader == (int32_t)broker ? ready_batch(p, env, i, now_ns, next_ns) : NULL;
         if (!batch || out.capacity - out.size < 4 + kafka_batch_bytes(batch->count)) {
             continue;
         }
         put_batch(p, &out, batch);
-        batch->attempts++;
+        if (batch->attempts++ == 0) {
+            kafka_producer_observe(
+                p, env, batch,
+                (struct kafka_observation){.what = KAFKA_SAW_SEND, .traits = traits_of(p, env)});
+        }
         batch->request = p->request_number + 1;
-        batch->leader_epoch = route->epoch;
-        batch->offset = -1;
+        batch->route = *route;
         if (acks == 0) {
-            kafka_producer_finish(p, batch, KAFKA_NONE);
+            kafka_producer_finish(p, env, batch, KAFKA_NONE);
         }
     }
     if (out.size == header) {
         return false;
     }
     p->request_number++;
+    p->txn.started = true;
     if (acks != 0) {
         (void)remember_request(p, env, broker);
     }
@@ -139,16 +152,22 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
     const uint32_t most = (uint32_t)setting(p, env, KAFKA_PRODUCER_IN_FLIGHT);
     uint64_t next_ns = SIM_NEVER;
     kafka_producer_resolve(p);
-    if (p->transactor.active) {
-        kafka_producer_go_on(p, env);
+    if (p->transactional) {
+        kafka_producer_txn_advance(p, env);
     }
     if (is_idempotent(p, env) && p->id < 0) {
         return;
     }
-    for (uint32_t broker = 0; broker < sim_group_size_of(env, p->routes.brokers); broker++) {
-        uint32_t sent = p->silent >> broker & 1 ? most : in_flight(p, broker);
-        while (sent < most && send_to(p, env, broker, &next_ns)) {
-            sent++;
+    uint64_t wanted = 0; /* The leaders of batches that wait. */
+    for (uint32_t i = 0; i < lane_count(p); i++) {
+        wanted |= p->lanes[i].first ? kafka_bit(p->routes.list[i].leader) : 0;
+    }
+    if (wanted & (p->closed | p->silent)) {
+        kafka_routes_doubt(&p->routes, env);
+    }
+    for (wanted &= ~(p->closed | p->silent); wanted; wanted &= wanted - 1) {
+        const uint32_t broker = (uint32_t)__builtin_ctzll(wanted);
+        while (in_flight(p, broker) < most && send_to(p, env, broker, &next_ns)) {
         }
     }
     if (next_ns != SIM_NEVER) {
@@ -184,21 +203,19 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
     const int32_t number = kafka_take32(&in);
     if (!forget_request(p, number)) {
-        const bool own = number - (int32_t)(p->timers << 20) > 0 && number <= p->request_number;
-        if (own && setting(p, env, KAFKA_PRODUCER_ACKS) == 0) {
+        if (acks_of(p, env) == 0) {
             kafka_routes_doubt(&p->routes, env); /* With acks=0 only errors are answered. */
         }
-        return own;
+        return false;
     }
     while (kafka_left(&in) > 0 && !in.bad) {
         const uint32_t partition = (uint32_t)kafka_take32(&in) - p->routes.first;
         const int error = kafka_take32(&in);
-        const int32_t leader_epoch = kafka_take32(&in);
+        (void)kafka_take32(&in); /* The leader epoch. */
         const int64_t offset = kafka_take64(&in);
         struct kafka_pending *batch = carried(p, partition, number);
         if (batch) {
-            batch->offset = offset;
-            batch->leader_epoch = error ? batch->leader_epoch : leader_epoch;
+            batch->offset = error ? -1 : offset;
             kafka_producer_end_attempt(p, env, batch, error);
         }
     }
@@ -229,27 +246,6 @@ void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *
     }
 }
 
-/* Without a connection records wait. With acks=0 a producer gets no answers, and so would not
- * notice that its leader is dead: it must wait for a new leader. */
-void kafka_producer_leader_died(struct kafka_producer *p, struct sim_env *env, uint32_t broker)
-{
-    for (uint32_t i = 0; i < lane_count(p) && setting(p, env, KAFKA_PRODUCER_ACKS) == 0; i++) {
-        if (p->routes.list[i].leader == (int32_t)broker) {
-            p->lanes[i].least_epoch = p->routes.list[i].epoch + 1;
-        }
-    }
-    kafka_routes_doubt(&p->routes, env);
-}
-
-void kafka_producer_ask_for_successors(struct kafka_producer *p, struct sim_env *env)
-{
-    for (uint32_t i = 0; i < lane_count(p); i++) {
-        if (p->routes.list[i].epoch < p->lanes[i].least_epoch) {
-            kafka_routes_doubt(&p->routes, env);
-        }
-    }
-}
-
 /* If an answer is late, the producer closes the connection, so all requests on it fail. */
 void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *env)
 {
@@ -257,6 +253,8 @@ void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *en
     for (uint32_t i = 0; i < p->request_count;) {
         const struct kafka_request request = p->requests[i++];
         if (request.deadline_ns <= now_ns) {
+            kafka_producer_observe(p, env, NULL,
+                                   (struct kafka_observation){.what = KAFKA_SAW_TIMEOUT});
             p->silent |= UINT64_C(1) << request.broker;
             kafka_producer_connection_closed(p, env, request.broker);
             i = 0;

@@ -131,6 +131,45 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
          "A transaction that lasts too long is aborted without a new epoch, so that its producer "
          "goes on.",
          "KAFKA-6119", "committed_whole"},
+    [KAFKA_M43_DELAYED_END_TXN] =
+        {"M43_delayed_endtxn",
+         "All transactions of a producer share an epoch, so that a late EndTxn ends the next one.",
+         "KAFKA-17754", "committed_whole"},
+    [KAFKA_M45_HANGING_TXN] = {"M45_hanging_txn",
+                               "A leader accepts a late Produce after its transaction was aborted, "
+                               "and so opens one that never ends.",
+                               "KAFKA-14402, KIP-890", "transactions_end"},
+    [KAFKA_M58_OFFSETS_EXPIRE_ACTIVE] =
+        {"M58_offsets_expire_active",
+         "A coordinator deletes old offsets of a group that is only rebalancing.", "KAFKA-13636",
+         "none_skipped"},
+    [KAFKA_M58_ANSWER_WHILE_LOADING] =
+        {"M58_answer_while_loading",
+         "A new coordinator answers OffsetFetch before it has loaded the offsets.",
+         "apache/kafka PR 2436", "none_skipped"},
+    [KAFKA_M60_DUPLICATE_IN_FLIGHT] =
+        {"M60_dup_despite_idempotence",
+         "A leader appends a retried batch again if the first copy is not committed yet.",
+         "Redpanda 3039 (Jepsen 2022)", "no_duplicates"},
+    [KAFKA_M60_ABORTED_READ] =
+        {"M60_aborted_read",
+         "Consumers with read_committed get the records of aborted transactions.",
+         "Redpanda 3036 (Jepsen 2022)", "only_committed"},
+    [KAFKA_M60_OFFSET_ZERO] = {"M60_spurious_offset_zero",
+                               "A leader acknowledges a retried batch with offset 0.",
+                               "Bufstream 0.1.0 (Jepsen 2024)", "clients_agree"},
+    [KAFKA_M66_MARKER_RETRY_REFUSED] =
+        {"M66_marker_retry_refused",
+         "A leader refuses a repeated marker, so that the transaction stays prepared for ever.",
+         "KAFKA-19999", "transactions_end"},
+    [KAFKA_M72_ZOMBIE_COMMITS] =
+        {"M72_zombie_commits_offsets",
+         "A transaction may commit offsets for a consumer that has been removed from its group.",
+         "KIP-447", "exactly_once"},
+    [KAFKA_M73_UNSTABLE_OFFSETS] = {"M73_unstable_offsets",
+                                    "A new owner of a partition resumes at the old offset while a "
+                                    "transaction is committing a newer one.",
+                                    "KIP-447", "exactly_once"},
     [KAFKA_M48_NO_SEQUENCES_AFTER_FAILOVER] =
         {"M48_no_sequences_after_failover",
          "A follower does not remember producers' sequence numbers, and knows none when it leads.",
@@ -202,4 +241,24 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
         {"M68_raft_backoff_in_step",
          "Candidates that split the vote wait equally long, and split it again.", "KAFKA-18345",
          "writable"},
+};
+
+const struct sim_planted_bug kafka_producer_bugs[KAFKA_PRODUCER_BUGS] = {
+    [KAFKA_M47_RETRY_REORDERS] = {"M47_retry_reorder",
+                                  "With one request in flight, a batch goes to a new leader while "
+                                  "the one before is unanswered.",
+                                  "KAFKA-3197", "in_order"},
+    [KAFKA_M49_RENUMBER_UNORDERED] = {"M49_seq_reassign_order",
+                                      "Batches get their new sequence numbers in the wrong order.",
+                                      "KAFKA-8483", "in_order"},
+    [KAFKA_M51_IDEMPOTENCE_OFF] = {"M51_idempotence_silently_off",
+                                   "The default of enable.idempotence has no effect.",
+                                   "KAFKA-13598", "no_duplicates"},
+};
+
+const struct sim_planted_bug kafka_consumer_bugs[KAFKA_CONSUMER_BUGS] = {
+    [KAFKA_M71_REVOKED_RECORDS] =
+        {"M71_revoked_records_returned",
+         "Polls return buffered records of a partition that has been revoked.", "KAFKA-20332",
+         "one_owner"},
 };

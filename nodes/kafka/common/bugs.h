@@ -32,6 +32,16 @@ enum kafka_broker_bug {
     KAFKA_M39_ELECTS_FROM_CACHE,
     KAFKA_M42_READ_OPEN_TRANSACTIONS,
     KAFKA_M44_ABORT_WITHOUT_BUMP,
+    KAFKA_M43_DELAYED_END_TXN,
+    KAFKA_M45_HANGING_TXN,
+    KAFKA_M58_OFFSETS_EXPIRE_ACTIVE,
+    KAFKA_M58_ANSWER_WHILE_LOADING,
+    KAFKA_M60_DUPLICATE_IN_FLIGHT,
+    KAFKA_M60_ABORTED_READ,
+    KAFKA_M60_OFFSET_ZERO,
+    KAFKA_M66_MARKER_RETRY_REFUSED,
+    KAFKA_M72_ZOMBIE_COMMITS,
+    KAFKA_M73_UNSTABLE_OFFSETS,
     KAFKA_M48_NO_SEQUENCES_AFTER_FAILOVER,
     KAFKA_M48_WINDOW_OF_ONE,
     KAFKA_M62_STALE_ANSWER,
@@ -56,7 +66,18 @@ enum kafka_controller_bug {
     KAFKA_CONTROLLER_BUGS
 };
 
+enum kafka_producer_bug {
+    KAFKA_M47_RETRY_REORDERS,
+    KAFKA_M49_RENUMBER_UNORDERED,
+    KAFKA_M51_IDEMPOTENCE_OFF,
+    KAFKA_PRODUCER_BUGS
+};
+
+enum kafka_consumer_bug { KAFKA_M71_REVOKED_RECORDS, KAFKA_CONSUMER_BUGS };
+
 extern const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS];
+extern const struct sim_planted_bug kafka_consumer_bugs[KAFKA_CONSUMER_BUGS];
+extern const struct sim_planted_bug kafka_producer_bugs[KAFKA_PRODUCER_BUGS];
 extern const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS];
 
 /* Some bugs of brokers are the behaviour of an older release: the rules (version.h) that a set of

@@ -20,7 +20,9 @@
     E(NOT_ENOUGH_REPLICAS, 19)                                                                     \
     E(NOT_ENOUGH_REPLICAS_AFTER_APPEND, 20)                                                        \
     E(ILLEGAL_GENERATION, 22)                                                                      \
+    E(INCONSISTENT_GROUP_PROTOCOL, 23)                                                             \
     E(UNKNOWN_MEMBER_ID, 25)                                                                       \
+    E(INVALID_SESSION_TIMEOUT, 26)                                                                 \
     E(REBALANCE_IN_PROGRESS, 27)                                                                   \
     E(UNSUPPORTED_VERSION, 35)                                                                     \
     E(INVALID_REPLICATION_FACTOR, 38)                                                              \
@@ -31,6 +33,7 @@
     E(INVALID_PRODUCER_EPOCH, 47)                                                                  \
     E(INVALID_TXN_STATE, 48)                                                                       \
     E(INVALID_PRODUCER_ID_MAPPING, 49)                                                             \
+    E(INVALID_TRANSACTION_TIMEOUT, 50)                                                             \
     E(CONCURRENT_TRANSACTIONS, 51)                                                                 \
     E(TRANSACTION_COORDINATOR_FENCED, 52)                                                          \
     E(OPERATION_NOT_ATTEMPTED, 55)                                                                 \
@@ -40,8 +43,10 @@
     E(STALE_BROKER_EPOCH, 77)                                                                      \
     E(OFFSET_NOT_AVAILABLE, 78)                                                                    \
     E(PREFERRED_LEADER_NOT_AVAILABLE, 80)                                                          \
+    E(FENCED_INSTANCE_ID, 82)                                                                      \
     E(ELIGIBLE_LEADERS_NOT_AVAILABLE, 83)                                                          \
     E(ELECTION_NOT_NEEDED, 84)                                                                     \
+    E(UNSTABLE_OFFSET_COMMIT, 88)                                                                  \
     E(PRODUCER_FENCED, 90)                                                                         \
     E(INVALID_UPDATE_VERSION, 95)                                                                  \
     E(SNAPSHOT_NOT_FOUND, 98)                                                                      \
@@ -49,6 +54,10 @@
     E(DUPLICATE_BROKER_REGISTRATION, 101)                                                          \
     E(INELIGIBLE_REPLICA, 107)                                                                     \
     E(NEW_LEADER_ELECTED, 108)                                                                     \
+    E(FENCED_MEMBER_EPOCH, 110)                                                                    \
+    E(UNRELEASED_INSTANCE_ID, 111)                                                                 \
+    E(STALE_MEMBER_EPOCH, 113)                                                                     \
+    E(TRANSACTION_ABORTABLE, 120)                                                                  \
     E(INVALID_VOTER_KEY, 125)                                                                      \
     E(DUPLICATE_VOTER, 126)                                                                        \
     E(VOTER_NOT_FOUND, 127)

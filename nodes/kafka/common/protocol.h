@@ -22,6 +22,9 @@
     M(OFFSET_COMMIT, "OffsetCommit")                                                               \
     M(OFFSET_FETCH, "OffsetFetch")                                                                 \
     M(ADD_PARTITIONS_TO_TXN, "AddPartitionsToTxn")                                                 \
+    M(CONSUMER_GROUP_HEARTBEAT, "ConsumerGroupHeartbeat")                                          \
+    M(ADD_OFFSETS_TO_TXN, "AddOffsetsToTxn")                                                       \
+    M(TXN_OFFSET_COMMIT, "TxnOffsetCommit")                                                        \
     M(END_TXN, "EndTxn")                                                                           \
     M(WRITE_TXN_MARKERS, "WriteTxnMarkers")                                                        \
     M(CREATE_TOPICS, "CreateTopics")                                                               \

@@ -10,6 +10,7 @@
 extern const struct sim_configuration kafka_server_configuration;
 extern const struct sim_configuration kafka_producer_configuration;
 extern const struct sim_configuration kafka_consumer_configuration;
+extern const struct sim_configuration kafka_client_configuration; /* For a kind with both. */
 
 #define KAFKA_NUMBER(setting, default_value, least, text)                                          \
     {                                                                                              \

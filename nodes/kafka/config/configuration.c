@@ -63,6 +63,8 @@ static struct sim_value standard(const struct sim_plan_node *node, uint32_t inde
                               kafka_value(node, "max.in.flight.requests.per.connection") > 5;
         value = kafka_value(node, "transactional.id") >= 0 ||
                 (value && !too_many && !against_idempotence(node));
+    } else if (strcmp(name, "enable.auto.commit") == 0) {
+        value = kafka_value(node, "group.id") >= 0 && kafka_value(node, "transactional.id") < 0;
     } else if ((strcmp(name, "acks") == 0 || strcmp(name, "retries") == 0) &&
                kafka_value(node, "enable.idempotence") > 0) {
         return setting->standard; /* Idempotence overrides the old defaults. */
@@ -111,43 +113,11 @@ static void review_features(const struct sim_plan_node *node, struct sim_review 
     }
 }
 
-static void review_idempotence(const struct sim_plan_node *node, struct sim_review *review)
-{
-    if (against_idempotence(node)) {
-        review->refuse(review, against_idempotence(node),
-                       "ConfigException: an idempotent or transactional producer needs acks=all "
-                       "and retries above 0");
-    }
-    if (kafka_value(node, "max.in.flight.requests.per.connection") > 5) {
-        review->refuse(review, "max.in.flight.requests.per.connection",
-                       "ConfigException: an idempotent producer has at most 5 requests in flight");
-    }
-}
-
 static void review_client(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
-    const struct sim_plan_node *node = sim_group_node(plan, group);
-    const int64_t delivery_ms = kafka_value(node, "delivery.timeout.ms");
-    const int64_t session_ms = kafka_value(node, "session.timeout.ms");
-    review_features(node, review);
+    review_features(sim_group_node(plan, group), review);
     kafka_review_client_topics(plan, group, review);
-    if (kafka_value(node, "enable.idempotence") > 0) {
-        review_idempotence(node, review);
-    } else if (kafka_value(node, "transactional.id") >= 0) {
-        review->refuse(review, "enable.idempotence",
-                       "ConfigException: a transactional.id needs enable.idempotence=true");
-    }
-    if (delivery_ms >= 0 &&
-        delivery_ms < kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms")) {
-        review->refuse(
-            review, "delivery.timeout.ms",
-            "ConfigException: delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
-    }
-    if (session_ms >= 0 && kafka_value(node, "heartbeat.interval.ms") >= session_ms) {
-        review->refuse(
-            review, "heartbeat.interval.ms",
-            "IllegalArgumentException: heartbeat.interval.ms must be below session.timeout.ms");
-    }
+    kafka_review_clients(plan, group, review);
 }
 
 bool kafka_changes(const struct sim_plan *plan, const struct sim_fault *fault, uint32_t group)
@@ -252,3 +222,5 @@ const struct sim_configuration kafka_producer_configuration = {
     "producer.properties", kafka_producer_keys, "kafka.version", standard, review_client};
 const struct sim_configuration kafka_consumer_configuration = {
     "consumer.properties", kafka_consumer_keys, "kafka.version", standard, review_client};
+const struct sim_configuration kafka_client_configuration = {
+    "client.properties", kafka_client_keys, "kafka.version", standard, review_client};

@@ -140,65 +140,15 @@ const char *const kafka_topic_keys[] = {
     "unclean.leader.election.enable", NULL};
 
 const char *const kafka_producer_keys[] = {
-    "acks", "auto.include.jmx.reporter", "batch.size", "block.on.buffer.full", "bootstrap.servers",
-    "buffer.memory", "client.dns.lookup", "client.id", "compression.gzip.level",
-    "compression.lz4.level", "compression.type", "compression.zstd.level", "config.providers",
-    "config.providers.*", "connections.max.idle.ms", "delivery.timeout.ms", "enable.idempotence",
-    "enable.metrics.push", "interceptor.classes", "key.serializer", "linger.ms", "max.block.ms",
-    "max.in.flight.requests.per.connection", "max.request.size", "metadata.fetch.timeout.ms",
-    "metadata.max.age.ms", "metadata.max.idle.ms", "metadata.recovery.rebootstrap.trigger.ms",
-    "metadata.recovery.strategy", "metric.reporters", "metrics.context.*", "metrics.num.samples",
-    "metrics.recording.level", "metrics.sample.window.ms",
-    "partitioner.adaptive.partitioning.enable", "partitioner.availability.timeout.ms",
-    "partitioner.class", "partitioner.ignore.keys", "receive.buffer.bytes",
-    "reconnect.backoff.max.ms", "reconnect.backoff.ms", "request.timeout.ms", "retries",
-    "retry.backoff.max.ms", "retry.backoff.ms", "sasl.client.callback.handler.class",
-    "sasl.jaas.config", "sasl.kerberos.kinit.cmd", "sasl.kerberos.min.time.before.relogin",
-    "sasl.kerberos.service.name", "sasl.kerberos.ticket.renew.jitter",
-    "sasl.kerberos.ticket.renew.window.factor", "sasl.login.callback.handler.class",
-    "sasl.login.class", "sasl.login.connect.timeout.ms", "sasl.login.read.timeout.ms",
-    "sasl.login.refresh.buffer.seconds", "sasl.login.refresh.min.period.seconds",
-    "sasl.login.refresh.window.factor", "sasl.login.refresh.window.jitter",
-    "sasl.login.retry.backoff.max.ms", "sasl.login.retry.backoff.ms", "sasl.mechanism",
-    "sasl.oauthbearer.*", "security.protocol", "security.providers", "send.buffer.bytes",
-    "socket.connection.setup.timeout.max.ms", "socket.connection.setup.timeout.ms",
-    "ssl.cipher.suites", "ssl.enabled.protocols", "ssl.endpoint.identification.algorithm",
-    "ssl.engine.factory.class", "ssl.key.password", "ssl.keymanager.algorithm",
-    "ssl.keystore.certificate.chain", "ssl.keystore.key", "ssl.keystore.location",
-    "ssl.keystore.password", "ssl.keystore.type", "ssl.protocol", "ssl.provider",
-    "ssl.secure.random.implementation", "ssl.trustmanager.algorithm", "ssl.truststore.certificates",
-    "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.type", "timeout.ms",
-    "transaction.timeout.ms", "transaction.two.phase.commit.enable", "transactional.id",
-    "value.serializer", NULL};
+#include "nodes/kafka/config/producer_keys.def"
+    NULL};
 
 const char *const kafka_consumer_keys[] = {
-    "allow.auto.create.topics", "auto.commit.interval.ms", "auto.include.jmx.reporter",
-    "auto.offset.reset", "bootstrap.servers", "check.crcs", "client.dns.lookup", "client.id",
-    "client.rack", "config.providers", "config.providers.*", "connections.max.idle.ms",
-    "default.api.timeout.ms", "enable.auto.commit", "enable.metrics.push",
-    "exclude.internal.topics", "fetch.max.bytes", "fetch.max.wait.ms", "fetch.min.bytes",
-    "group.id", "group.instance.id", "group.protocol", "group.remote.assignor",
-    "heartbeat.interval.ms", "interceptor.classes", "isolation.level", "key.deserializer",
-    "max.partition.fetch.bytes", "max.poll.interval.ms", "max.poll.records", "metadata.max.age.ms",
-    "metadata.recovery.rebootstrap.trigger.ms", "metadata.recovery.strategy", "metric.reporters",
-    "metrics.context.*", "metrics.num.samples", "metrics.recording.level",
-    "metrics.sample.window.ms", "partition.assignment.strategy", "receive.buffer.bytes",
-    "reconnect.backoff.max.ms", "reconnect.backoff.ms", "request.timeout.ms",
-    "retry.backoff.max.ms", "retry.backoff.ms", "sasl.client.callback.handler.class",
-    "sasl.jaas.config", "sasl.kerberos.kinit.cmd", "sasl.kerberos.min.time.before.relogin",
-    "sasl.kerberos.service.name", "sasl.kerberos.ticket.renew.jitter",
-    "sasl.kerberos.ticket.renew.window.factor", "sasl.login.callback.handler.class",
-    "sasl.login.class", "sasl.login.connect.timeout.ms", "sasl.login.read.timeout.ms",
-    "sasl.login.refresh.buffer.seconds", "sasl.login.refresh.min.period.seconds",
-    "sasl.login.refresh.window.factor", "sasl.login.refresh.window.jitter",
-    "sasl.login.retry.backoff.max.ms", "sasl.login.retry.backoff.ms", "sasl.mechanism",
-    "sasl.oauthbearer.*", "security.protocol", "security.providers", "send.buffer.bytes",
-    "session.timeout.ms", "share.acknowledgement.mode", "socket.connection.setup.timeout.max.ms",
-    "socket.connection.setup.timeout.ms", "ssl.cipher.suites", "ssl.enabled.protocols",
-    "ssl.endpoint.identification.algorithm", "ssl.engine.factory.class", "ssl.key.password",
-    "ssl.keymanager.algorithm", "ssl.keystore.certificate.chain", "ssl.keystore.key",
-    "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.type", "ssl.protocol",
-    "ssl.provider", "ssl.secure.random.implementation", "ssl.trustmanager.algorithm",
-    "ssl.truststore.certificates", "ssl.truststore.location", "ssl.truststore.password",
-    "ssl.truststore.type", "value.deserializer", NULL};
+#include "nodes/kafka/config/consumer_keys.def"
+    NULL};
 /* clang-format on */
+
+const char *const kafka_client_keys[] = {
+#include "nodes/kafka/config/consumer_keys.def"
+#include "nodes/kafka/config/producer_keys.def"
+    NULL};

@@ -7,5 +7,6 @@ extern const char *const kafka_server_keys[];
 extern const char *const kafka_topic_keys[];
 extern const char *const kafka_producer_keys[];
 extern const char *const kafka_consumer_keys[];
+extern const char *const kafka_client_keys[]; /* Of both. */
 
 #endif

@@ -16,5 +16,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
 /* Review the topics that a group of clients needs: its own, and Kafka's internal ones. */
 void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
                                 struct sim_review *review);
+/* The settings of the producer and the consumer that a kind embeds. */
+void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
 
 #endif

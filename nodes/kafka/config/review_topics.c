@@ -143,7 +143,6 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
         {"transactional.id", "transaction.state.log.replication.factor"}};
     const struct sim_plan_node *node = sim_group_node(plan, group);
     const int64_t brokers = kafka_value(node, "bootstrap.servers");
-    const int64_t topic = kafka_value(node, "topic");
     struct kafka_topic_order order;
     if (brokers < 0) {
         return;
@@ -153,11 +152,17 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
         return;
     }
     const struct cluster c = cluster_of(plan, (uint32_t)brokers);
-    if (topic >= 0 && !find_creation(&c, plan->texts[topic], &order)) {
-        kafka_refuse(
-            review, "topic",
-            "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not create %.100s",
-            plan->texts[topic]);
+    for (uint32_t i = 0; i < node->kind->setting_count; i++) { /* "topic" and "*.topic" */
+        const char *name = node->kind->settings[i].name;
+        const char *dot = strrchr(name, '.');
+        const int64_t topic =
+            strcmp(dot ? dot + 1 : name, "topic") == 0 ? node->settings[i].low : -1;
+        if (topic >= 0 && !find_creation(&c, plan->texts[topic], &order)) {
+            kafka_refuse(review, name,
+                         "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not "
+                         "create %.100s",
+                         plan->texts[topic]);
+        }
     }
     for (size_t i = 0; i < sizeof internal / sizeof *internal; i++) {
         if (kafka_value(node, internal[i][0]) >= 0) {

@@ -1,49 +1,57 @@
-/* The coordinator of transactions (KIP-98): the leader of the partition of __transaction_state that
- * a transactional id falls on. transaction.h has the rules.
+/* A broker as the coordinator of groups and transactions.
  *
- * A new state takes effect, and the request is answered, when that partition's log has committed
- * it. Then markers go to the leaders of all partitions that the transaction has written to, until
- * all have them.
+ * The hash of a group.id or transactional.id selects a partition of __consumer_offsets or
+ * __transaction_state, its journal. The leader of that partition is the coordinator. It appends
+ * every change to the journal, and answers once the change is committed. A new leader replays the
+ * journal before it serves.
  *
- *     InitProducerId      number 4 | id 8 | its hash 4 | producer id 8 | epoch 4 | timeout ms 4
- *     AddPartitionsToTxn  the same up to the epoch | partition 4...
- *     EndTxn              the same up to the epoch | 1 to commit 4
- *     their answers       number 4 | error 4 | producer id 8 | epoch 4
- *     WriteTxnMarkers     as Produce, and its answer, too */
+ *     coordinator.c    routes requests, and sends answers when they are due
+ *     journal.c        appends and replays records
+ *     groups.c         members, sessions and stored state, for both group protocols
+ *     classic.c        JoinGroup and SyncGroup
+ *     reconcile.c      ConsumerGroupHeartbeat (KIP-848)
+ *     offsets.c        committed offsets, also those in transactions
+ *     transactions.c   requests of transactional producers, and markers; rules in transaction.c
+ *     verification.c   a partition's leader asks the coordinator before a first append (KIP-890) */
 #ifndef NODES_KAFKA_COORDINATOR_COORDINATOR_H
 #define NODES_KAFKA_COORDINATOR_COORDINATOR_H
 
-#include "nodes/kafka/broker/broker.h"
-#include "nodes/kafka/coordinator/transaction.h"
+#include "nodes/kafka/coordinator/messages.h"
 
-struct kafka_txn_request { /* The common beginning of all requests. */
-    int32_t number;
-    uint64_t id;
-    int32_t hash;
-    int64_t producer;
-    int32_t epoch;
+struct kafka_broker;
+
+struct kafka_coordinator {          /* Empty if zeroed. */
+    struct kafka_journal *journals; /* Those that it leads, and that are in use. */
+    uint32_t journal_count, journal_capacity;
+    struct kafka_deferred *deferred; /* Answers that wait for a commit. */
+    uint32_t deferred_count, deferred_capacity;
+    struct kafka_deferred *own; /* Messages to this broker, delivered by the timer. */
+    uint32_t own_count, own_capacity;
+    struct kafka_held *held; /* Requests that wait for a verification. */
+    uint32_t held_count, held_capacity;
+    bool timer_set;
+    uint64_t due_ns;
 };
 
-struct kafka_txn_partition {
-    uint32_t partition;
-    bool marked;
-};
+/* The broker has begun or ceased to lead a partition. */
+void kafka_coordinator_lead(struct kafka_broker *b, struct sim_env *env, uint32_t partition,
+                            bool leads);
+/* A high watermark may have risen. */
+void kafka_coordinator_settle(struct kafka_broker *b, struct sim_env *env);
+void kafka_coordinator_timer(struct kafka_broker *b, struct sim_env *env);
 
-struct kafka_txn {
-    uint64_t id;   /* Hash of its name. */
-    uint32_t home; /* The partition of __transaction_state, over all topics. */
-    struct kafka_transaction now;
-    struct kafka_transaction next; /* In force when the log is committed up to `pending`; */
-    int64_t pending;               /* 0: no change is in progress. */
-    uint32_t node;                 /* The node to answer then; SIM_NOBODY: none. */
-    uint32_t message;
-    int32_t number;
-    uint64_t begun_ns;
-    uint64_t timeout_ns;
-    int32_t round; /* Of markers. */
-    struct kafka_txn_partition *parts;
-    uint32_t count;
-    uint32_t capacity;
-};
+/* Handlers of messages: FindCoordinator; the other requests of messages.h; the answers to
+ * WriteTxnMarkers and to a broker's AddPartitionsToTxn. */
+void kafka_find_coordinator(struct kafka_broker *b, struct sim_env *env,
+                            const struct sim_event *event);
+void kafka_coordinate(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_marked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_verified(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+
+/* Handler of Produce and TxnOffsetCommit: passes them on once their transaction is verified. */
+void kafka_verify(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* A marker of this producer was appended: verifications under way are out of date. -1: all are. */
+void kafka_verify_again(struct kafka_broker *b, int64_t producer);
+uint32_t kafka_transaction_version(const struct kafka_broker *b, const struct sim_env *env);
 
 #endif

@@ -5,7 +5,7 @@
 const char *const kafka_transaction_states[] = {
     "Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", NULL};
 
-static bool is_prepared(const struct kafka_transaction *t)
+bool kafka_txn_is_prepared(const struct kafka_transaction *t)
 {
     return t->state == KAFKA_TXN_PREPARE_COMMIT || t->state == KAFKA_TXN_PREPARE_ABORT;
 }
@@ -17,7 +17,7 @@ static void raise_epoch(struct kafka_transaction *t)
 
 enum kafka_error kafka_txn_init(struct kafka_transaction *t, int32_t expected)
 {
-    if (is_prepared(t)) {
+    if (kafka_txn_is_prepared(t)) {
         return KAFKA_CONCURRENT_TRANSACTIONS;
     }
     if (t->state == KAFKA_TXN_ONGOING) { /* Fence its owner; the caller retries. */
@@ -43,7 +43,7 @@ enum kafka_error kafka_txn_init(struct kafka_transaction *t, int32_t expected)
 
 enum kafka_error kafka_txn_add(struct kafka_transaction *t, int32_t epoch)
 {
-    if (is_prepared(t)) {
+    if (kafka_txn_is_prepared(t)) {
         return KAFKA_CONCURRENT_TRANSACTIONS;
     }
     if (epoch != t->epoch) {
@@ -62,7 +62,7 @@ static enum kafka_error end_v1(struct kafka_transaction *t, int32_t epoch, bool 
         t->state = commit ? KAFKA_TXN_PREPARE_COMMIT : KAFKA_TXN_PREPARE_ABORT;
         return KAFKA_NONE;
     }
-    if (is_prepared(t)) {
+    if (kafka_txn_is_prepared(t)) {
         return KAFKA_CONCURRENT_TRANSACTIONS;
     }
     return t->state == (commit ? KAFKA_TXN_COMPLETE_COMMIT : KAFKA_TXN_COMPLETE_ABORT)
@@ -75,7 +75,7 @@ static enum kafka_error end_v2(struct kafka_transaction *t, int32_t epoch, bool 
     const bool complete =
         t->state == KAFKA_TXN_COMPLETE_COMMIT || t->state == KAFKA_TXN_COMPLETE_ABORT;
     const bool retry = complete && t->epoch == epoch + 1;
-    if (is_prepared(t)) {
+    if (kafka_txn_is_prepared(t)) {
         return KAFKA_CONCURRENT_TRANSACTIONS;
     }
     if (epoch != t->epoch && !retry) {
@@ -100,7 +100,7 @@ enum kafka_error kafka_txn_end(struct kafka_transaction *t, int32_t epoch, bool 
 
 void kafka_txn_marked(struct kafka_transaction *t)
 {
-    if (is_prepared(t)) {
+    if (kafka_txn_is_prepared(t)) {
         t->state = t->state == KAFKA_TXN_PREPARE_COMMIT ? KAFKA_TXN_COMPLETE_COMMIT
                                                         : KAFKA_TXN_COMPLETE_ABORT;
     }

@@ -32,6 +32,9 @@ struct kafka_transaction {
     uint32_t version;   /* 1 or 2 */
 };
 
+/* Its outcome is decided, and its markers are being written. */
+bool kafka_txn_is_prepared(const struct kafka_transaction *t);
+
 /* InitProducerId; `expected`: the epoch that the producer expects to have, -1: none. Its new epoch
  * is `t->epoch`. */
 enum kafka_error kafka_txn_init(struct kafka_transaction *t, int32_t expected);

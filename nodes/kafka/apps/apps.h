@@ -1,0 +1,30 @@
+/* Applications that use Kafka: `kafka_producer` (load.c) writes at a steady rate, `kafka_consumer`
+ * (reader.c) reads, and `kafka_processor` (processor.c) writes a record for each that it reads. */
+#ifndef NODES_KAFKA_APPS_APPS_H
+#define NODES_KAFKA_APPS_APPS_H
+
+#include "nodes/kafka/client/producer.h"
+
+/* clang-format off */
+#define KAFKA_WORK_SETTING(setting, text) \
+    {.name = setting, .type = SIM_SETTING_DURATION_RANGE, .maximum = 86400 * SIM_S, .summary = text}
+#define KAFKA_RESTART_SETTING(default_ms) \
+    KAFKA_NUMBER("restart.ms", default_ms, 0, \
+        "after a fatal error, such as PRODUCER_FENCED, it starts anew this much later; 0: never")
+/* clang-format on */
+
+/* Draw a time from a KAFKA_WORK_SETTING. */
+static inline uint64_t kafka_work_ns(struct sim_env *env, uint32_t setting)
+{
+    const struct sim_value range = sim_setting_range(env, setting);
+    return range.high > 0 ? sim_random_between(env, (uint64_t)range.low, (uint64_t)range.high) : 0;
+}
+
+/* Has the kafka_producer with this state sent everything, and got all answers? */
+bool kafka_load_is_through(const void *state);
+
+extern const struct sim_node_kind kafka_producer_kind;
+extern const struct sim_node_kind kafka_consumer_kind;
+extern const struct sim_node_kind kafka_processor_kind;
+
+#endif

@@ -1,0 +1,360 @@
+#include "nodes/kafka/checks/clients.h"
+
+#include <inttypes.h>
+
+#include "nodes/kafka/apps/apps.h"
+#include "nodes/kafka/coordinator/groups.h"
+
+#define FIGURES(table) .figures = table, .figure_count = sizeof table / sizeof *table
+
+/* The accounts of the check's own nodes together. */
+static struct kafka_account total_of(struct sim_checker *checker)
+{
+    struct kafka_ledger *l = kafka_ledger_of(checker);
+    struct kafka_account sum = {0};
+    for (uint32_t i = 0; l && i < sim_checker_nodes(checker); i++) {
+        const struct kafka_account *a = kafka_account(l, sim_checker_node(checker, i));
+        if (!a) {
+            break;
+        }
+        sum.group = a->group ? a->group : sum.group;
+        sum.given_up += a->given_up;
+        sum.sent_lost += a->sent_lost;
+        sum.acked_batches += a->acked_batches;
+        sum.ack_sum_ns += a->ack_sum_ns;
+        sum.rebalances += a->rebalances;
+        sum.processed += a->processed;
+        sum.done_again += a->done_again;
+        sum.lag += a->lag;
+        sum.lag_stable += a->lag_stable;
+        sum.overtaken += a->overtaken;
+        kafka_raise(&sum.ack_max_ns, a->ack_max_ns);
+        kafka_raise(&sum.join_max_ns, a->join_max_ns);
+        kafka_raise(&sum.read_gap_ns, a->read_gap_ns);
+        kafka_raise(&sum.delay_max_ns, a->delay_max_ns);
+    }
+    return sum;
+}
+
+/* ---- Producers ----------------------------------------------------------------------------- */
+
+enum { GIVEN_UP, ACKED_LOST, SENT_LOST, ACK_GAP, ACK_MEAN, ACK_MAX };
+static const struct sim_figure acked_figures[] = {
+    [GIVEN_UP] = {"given_up", "records that a producer gave up: they may be written or not", false},
+    [ACKED_LOST] = {"acked_lost", "acknowledged records that are gone", false},
+    [SENT_LOST] = {"sent_lost", "records that were sent with acks=0 and are gone", false},
+    [ACK_GAP] = {"ack_gap", "longest time without an acknowledgement", true},
+    [ACK_MEAN] = {"ack_mean", "mean time from a batch's first record to its acknowledgement", true},
+    [ACK_MAX] = {"ack_max", "the longest such time", true}};
+static const struct sim_figure duplicate_figures[] = {
+    {"duplicated", "records that are in their partition more than once", false}};
+static const struct sim_figure order_figures[] = {
+    {"reordered", "records that are stored before ones that their producer sent earlier", false}};
+
+/* From the first acknowledgement until the producers have sent everything. */
+static uint64_t ack_gap_ns(struct sim_checker *checker)
+{
+    const struct kafka_ledger *l = kafka_ledger_of(checker);
+    uint64_t gap_ns = 0;
+    uint64_t last_ns = 0;
+    for (const struct kafka_write *w = l ? l->first_acked : NULL; w; w = w->next_acked) {
+        if (w->node - sim_checker_node(checker, 0) < sim_checker_nodes(checker)) {
+            kafka_raise(&gap_ns, last_ns ? w->acked_ns - last_ns : 0);
+            last_ns = w->acked_ns;
+        }
+    }
+    for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
+        const void *load = sim_checker_state(checker, sim_checker_node(checker, i));
+        if (load && !kafka_load_is_through(load) &&
+            sim_checker_setting_named(checker, "acks", 0) != 0) {
+            kafka_raise(&gap_ns, sim_checker_now_ns(checker) - last_ns);
+        }
+    }
+    return gap_ns;
+}
+
+static void acked_finish(void *state, struct sim_checker *checker)
+{
+    const struct kafka_account sum = total_of(checker);
+    sim_checker_figure(checker, ACKED_LOST, kafka_verdict(checker, KAFKA_LOST));
+    sim_checker_figure(checker, GIVEN_UP, sum.given_up);
+    sim_checker_figure(checker, SENT_LOST, sum.sent_lost);
+    sim_checker_figure(checker, ACK_GAP, ack_gap_ns(checker));
+    sim_checker_figure(checker, ACK_MEAN,
+                       sum.acked_batches ? sum.ack_sum_ns / sum.acked_batches : 0);
+    sim_checker_figure(checker, ACK_MAX, sum.ack_max_ns);
+}
+
+static void duplicates_finish(void *state, struct sim_checker *checker)
+{
+    sim_checker_figure(checker, 0, kafka_verdict(checker, KAFKA_DUPLICATED));
+}
+
+static void order_finish(void *state, struct sim_checker *checker)
+{
+    sim_checker_figure(checker, 0, kafka_verdict(checker, KAFKA_REORDERED));
+}
+
+static void whole_finish(void *state, struct sim_checker *checker)
+{
+    (void)kafka_verdict(checker, KAFKA_TORN);
+}
+
+/* ---- Consumers ----------------------------------------------------------------------------- */
+
+enum { REBALANCES, JOIN_MAX };
+static const struct sim_figure group_figures[] = {
+    [REBALANCES] = {"rebalances", "generations or epochs of the group, the first included", false},
+    [JOIN_MAX] = {"join_max", "longest time that a consumer was without an assignment", true}};
+
+enum { PROCESSED, DONE_AGAIN, SKIPPED, OVERTAKEN, LAG, LAG_STABLE, READ_GAP, DELAY_MAX };
+static const struct sim_figure read_figures[] = {
+    [PROCESSED] = {"processed", "different records that the applications processed", false},
+    [DONE_AGAIN] = {"done_again", "times that they processed a record again", false},
+    [SKIPPED] = {"skipped", "records below the committed offset that they never processed", false},
+    [OVERTAKEN] =
+        {"overtaken",
+         "records that a consumer got after one that their producer sent later, in any partition",
+         false},
+    [LAG] = {"lag",
+             "offsets from the committed one (without a group: the position) to the high "
+             "watermark, at the end",
+             false},
+    [LAG_STABLE] = {"lag_stable", "the same up to the last stable offset", false},
+    [READ_GAP] = {"read_gap", "longest time in which consumers got nothing of a partition", true},
+    [DELAY_MAX] = {"delay_max", "longest time from the sending of a record to a poll of it", true}};
+
+/* Does the current coordinator have the member, with its final assignment? */
+static bool is_stable(struct kafka_ledger *l, const struct kafka_member *member)
+{
+    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
+        const struct kafka_journal *j = kafka_final_journal(l, partition);
+        for (uint32_t i = 0; j && i < j->group_count; i++) {
+            const struct kafka_group *g = &j->groups[i];
+            if (kafka_group_member(g, member->id)) {
+                return g->state == KAFKA_GROUP_STABLE && g->generation == member->generation;
+            }
+        }
+    }
+    return false;
+}
+
+static void joined_finish(void *state, struct sim_checker *checker)
+{
+    struct kafka_ledger *l = kafka_ledger_of(checker);
+    struct kafka_account sum = total_of(checker);
+    for (uint32_t i = 0; l && i < sim_checker_nodes(checker); i++) {
+        const uint32_t node = sim_checker_node(checker, i);
+        const char *name = sim_checker_name(checker, node);
+        const struct kafka_consumer *c = sim_checker_state(checker, node);
+        if (c && c->error) {
+            sim_checker_violate(checker, node, "%s has failed with %s", name,
+                                kafka_error_name(c->error));
+        }
+        if (!c || c->group.state == KAFKA_NO_GROUP || c->group.state >= KAFKA_CLOSING) {
+            continue;
+        }
+        sim_checker_exercise(checker);
+        if (!c->group.joined) {
+            kafka_raise(&sum.join_max_ns,
+                        sim_checker_now_ns(checker) + 1 - kafka_account(l, node)->joining_ns);
+            sim_checker_violate(checker, node, "%s has no assignment", name);
+        } else if (!is_stable(l, &c->group)) {
+            sim_checker_violate(
+                checker, node,
+                "%s has an assignment, but its group has no coordinator or is not stable", name);
+        }
+    }
+    sim_checker_figure(checker, REBALANCES, sum.rebalances);
+    sim_checker_figure(checker, JOIN_MAX, sum.join_max_ns);
+}
+
+static void skipped_finish(void *state, struct sim_checker *checker)
+{
+    const struct kafka_account sum = total_of(checker);
+    sim_checker_figure(checker, SKIPPED, kafka_verdict(checker, KAFKA_SKIPPED));
+    sim_checker_figure(checker, PROCESSED, sum.processed);
+    sim_checker_figure(checker, DONE_AGAIN, sum.done_again);
+    sim_checker_figure(checker, OVERTAKEN, sum.overtaken);
+    sim_checker_figure(checker, LAG, sum.lag);
+    sim_checker_figure(checker, LAG_STABLE, sum.lag_stable);
+    sim_checker_figure(checker, READ_GAP, sum.read_gap_ns);
+    sim_checker_figure(checker, DELAY_MAX, sum.delay_max_ns);
+}
+
+static void committed_finish(void *state, struct sim_checker *checker)
+{
+    (void)kafka_verdict(checker, KAFKA_DIRTY_READ);
+}
+
+static void owner_finish(void *state, struct sim_checker *checker)
+{
+    (void)kafka_verdict(checker, KAFKA_TWO_OWNERS);
+}
+
+/* ---- Processors: an output has the value of its input --------------------------------------- */
+
+enum { OUTPUTS, OUTPUTS_DOUBLED, OUTPUTS_MISSING };
+static const struct sim_figure output_figures[] = {
+    [OUTPUTS] = {"outputs", "committed records that the processors wrote", false},
+    [OUTPUTS_DOUBLED] = {"outputs_doubled", "of those, repetitions of another one", false},
+    [OUTPUTS_MISSING] = {"outputs_missing",
+                         "input records below the committed offset that have no output", false}};
+
+/* The parts of the check's map, which counts values. */
+enum { IN_ALL, IN_CONSUMED, OUT_COMMITTED };
+
+struct balance {
+    uint64_t outputs, doubled, missing;
+    bool transactional;
+    bool deleted; /* Retention has taken outputs. */
+    const char *reason;
+};
+
+static uint64_t count_up(struct sim_checker *checker, uint64_t part, uint64_t value)
+{
+    const uint64_t count = sim_checker_get(checker, part, value) + 1;
+    sim_checker_put(checker, part, value, count);
+    return count;
+}
+
+static void count_inputs(struct kafka_ledger *l, struct sim_checker *checker,
+                         const struct kafka_share *share, struct balance *balance)
+{
+    const struct kafka_final_log *log = kafka_final_log(l, share->partition);
+    for (uint64_t number = log->begin; share->first_processed >= 0 && number < log->end; number++) {
+        struct kafka_batch batch;
+        const struct kafka_write *w = kafka_final_batch(l, share->partition, number, &batch);
+        for (uint32_t i = 0; w && i < batch.count; i++) {
+            const int64_t offset = batch.base + i;
+            (void)count_up(checker, IN_ALL, kafka_batch_value(&batch, i));
+            if (w->fate == KAFKA_FATE_COMMITTED && offset >= share->first_processed &&
+                offset < share->committed) {
+                (void)count_up(checker, IN_CONSUMED, kafka_batch_value(&batch, i));
+                balance->missing++;
+            }
+        }
+    }
+    balance->reason = share->reason ? share->reason : balance->reason;
+}
+
+/* An output whose marker is still missing is neither missing nor doubled. */
+static void count_output(struct sim_checker *checker, uint64_t value, bool committed,
+                         struct balance *balance)
+{
+    const uint64_t owed = sim_checker_get(checker, IN_CONSUMED, value);
+    if (owed > 0) {
+        sim_checker_put(checker, IN_CONSUMED, value, owed - 1);
+        balance->missing--;
+    }
+    if (committed) {
+        const uint64_t copies = count_up(checker, OUT_COMMITTED, value);
+        sim_checker_exercise(checker);
+        balance->outputs++;
+        balance->doubled += copies > 1 && copies > sim_checker_get(checker, IN_ALL, value);
+    }
+}
+
+static void count_outputs(struct kafka_ledger *l, struct sim_checker *checker, uint64_t group,
+                          uint32_t partition, struct balance *balance)
+{
+    const struct kafka_final_log *log = kafka_final_log(l, partition);
+    balance->deleted = balance->deleted || log->start > 0;
+    for (uint64_t number = log->begin; number < log->end; number++) {
+        struct kafka_batch batch;
+        const struct kafka_write *w = kafka_final_batch(l, partition, number, &batch);
+        if (!w || w->fate == KAFKA_FATE_ABORTED || kafka_account(l, w->node)->group != group) {
+            continue;
+        }
+        balance->transactional = w->txn != NULL;
+        for (uint32_t i = 0; i < batch.count; i++) {
+            count_output(checker, kafka_batch_value(&batch, i), w->fate == KAFKA_FATE_COMMITTED,
+                         balance);
+        }
+    }
+}
+
+static void once_finish(void *state, struct sim_checker *checker)
+{
+    struct kafka_ledger *l = kafka_ledger_of(checker);
+    const uint64_t group = total_of(checker).group;
+    struct balance b = {0};
+    if (!group) {
+        return;
+    }
+    for (uint32_t i = 0; i < l->shares.count; i++) {
+        const struct kafka_share *share = kafka_row(l, &l->shares, i, sizeof *share);
+        if (share->group == group) {
+            count_inputs(l, checker, share, &b);
+        }
+    }
+    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
+        count_outputs(l, checker, group, partition, &b);
+    }
+    b.missing = b.deleted ? 0 : b.missing;
+    const char *reason = !b.transactional ? ", as processing without a transactional.id allows"
+                         : l->damage      ? l->damage
+                         : b.doubled == 0 && b.reason ? b.reason
+                                                      : kafka_all_findings(l, KAFKA_TORN).reason;
+    if (b.doubled + b.missing > 0) {
+        sim_checker_violate(checker, SIM_NOBODY,
+                            "%" PRIu64 " of %" PRIu64 " outputs repeat another one, and %" PRIu64
+                            " are missing%s",
+                            b.doubled, b.outputs, b.missing, reason ? reason : "");
+    }
+    sim_checker_figure(checker, OUTPUTS, b.outputs);
+    sim_checker_figure(checker, OUTPUTS_DOUBLED, b.doubled);
+    sim_checker_figure(checker, OUTPUTS_MISSING, b.missing);
+}
+
+/* ---- The tables ---------------------------------------------------------------------------- */
+
+/* clang-format off */
+#define COMMITTED_WHOLE \
+    {.name = "committed_whole", \
+     .summary = "A transaction is committed in all partitions or in none, as its producer was told.", \
+     .finish = whole_finish}
+#define CONSUMER_CHECKS \
+    {.name = "group_joined", \
+     .summary = "At the end every consumer that runs is a member of a stable group.", \
+     .finish = joined_finish, FIGURES(group_figures)}, \
+    {.name = "one_owner", \
+     .summary = "No member of a group takes or reads a partition that another member owns.", \
+     .finish = owner_finish}, \
+    {.name = "none_skipped", \
+     .summary = "A group has processed every record from its first to its committed offset.", \
+     .finish = skipped_finish, FIGURES(read_figures)}, \
+    {.name = "only_committed", \
+     .summary = "With read_committed, consumers get no record of an open or aborted transaction.", \
+     .finish = committed_finish}
+/* clang-format on */
+
+const struct sim_check_kind kafka_producer_checks[KAFKA_PRODUCER_CHECKS] = {
+    {.name = "acked_kept",
+     .summary = "At the end each partition's leader has every record that a producer was told is "
+                "written; where none leads, some broker has it.",
+     .finish = acked_finish,
+     FIGURES(acked_figures)},
+    {.name = "no_duplicates",
+     .summary = "No record is in its partition twice.",
+     .finish = duplicates_finish,
+     FIGURES(duplicate_figures)},
+    {.name = "in_order",
+     .summary =
+         "A partition has each producer's acknowledged records in the order in which it sent them.",
+     .finish = order_finish,
+     FIGURES(order_figures)},
+    COMMITTED_WHOLE,
+};
+
+const struct sim_check_kind kafka_consumer_checks[KAFKA_CONSUMER_CHECKS] = {CONSUMER_CHECKS};
+
+const struct sim_check_kind kafka_processor_checks[KAFKA_PROCESSOR_CHECKS] = {
+    {.name = "exactly_once",
+     .summary = "Each input record below the committed offset has an output, and no input has two "
+                "committed ones.",
+     .finish = once_finish,
+     FIGURES(output_figures)},
+    COMMITTED_WHOLE,
+    CONSUMER_CHECKS,
+};

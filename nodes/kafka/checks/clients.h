@@ -1,0 +1,45 @@
+/* The checks of what clients wrote and read; ledger.h says how they work. */
+#ifndef NODES_KAFKA_CHECKS_CLIENTS_H
+#define NODES_KAFKA_CHECKS_CLIENTS_H
+
+#include "nodes/kafka/checks/ledger.h"
+
+#define KAFKA_PRODUCER_CHECKS 4
+#define KAFKA_CONSUMER_CHECKS 4
+#define KAFKA_PROCESSOR_CHECKS 6
+
+extern const struct sim_check_kind kafka_producer_checks[KAFKA_PRODUCER_CHECKS];
+/* The state of the nodes must begin with their struct kafka_consumer. */
+extern const struct sim_check_kind kafka_consumer_checks[KAFKA_CONSUMER_CHECKS];
+extern const struct sim_check_kind kafka_processor_checks[KAFKA_PROCESSOR_CHECKS];
+
+extern const struct sim_figure kafka_unexplained_figure;
+void kafka_ledger_told(void *state, struct sim_checker *checker, const struct sim_told *told);
+void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t node,
+                           const void *observation);
+void kafka_ledger_finish(void *state, struct sim_checker *checker);
+void kafka_hanging_finish(void *state, struct sim_checker *checker);
+void kafka_history_finish(void *state, struct sim_checker *checker);
+
+/* Three rows of the brokers' checks. They cover all clients, in nodes of any kind. */
+/* clang-format off */
+#define KAFKA_LEDGER_CHECKS \
+    {.name = "as_documented", \
+     .summary = "Records are lost, duplicated, reordered, skipped or read uncommitted only where " \
+                "Kafka's settings or known limits allow it. A violation is a bug, not a hazard.", \
+     .state_bytes = sizeof(struct kafka_ledger), \
+     .told = kafka_ledger_told, \
+     .observed = kafka_ledger_observed, \
+     .finish = kafka_ledger_finish, \
+     .figures = &kafka_unexplained_figure, \
+     .figure_count = 1}, \
+    {.name = "transactions_end", \
+     .summary = "No transaction hangs: the coordinator of each open one is going to end it.", \
+     .finish = kafka_hanging_finish}, \
+    {.name = "clients_agree", \
+     .summary = "What producers were told and consumers polled fits one log for each partition, " \
+                "by the rules of Jepsen's Kafka test. It looks at no broker.", \
+     .finish = kafka_history_finish}
+/* clang-format on */
+
+#endif

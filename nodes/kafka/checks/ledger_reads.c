@@ -1,0 +1,302 @@
+/* What consumers owned, polled, processed and committed. */
+#include "nodes/kafka/checks/ledger.h"
+
+#include <inttypes.h>
+
+/* ---- Groups -------------------------------------------------------------------------------- */
+
+/* The node on whose account a group's figures go. */
+static uint32_t first_member(struct kafka_ledger *l, uint64_t group, uint32_t node)
+{
+    const uint64_t known = kafka_recall(l, KAFKA_KEY_GROUP, 0, group);
+    if (!known) {
+        kafka_retain(l, KAFKA_KEY_GROUP, 0, group, node + 1);
+    }
+    return known ? (uint32_t)known - 1 : node;
+}
+
+static struct kafka_share *share_of(struct kafka_ledger *l, uint32_t node,
+                                    const struct kafka_observation *o, uint32_t partition)
+{
+    const uint64_t group = o->group ? o->group : (uint64_t)node << 32 | o->client;
+    const uint64_t known = kafka_recall(l, KAFKA_KEY_SHARE, partition, group);
+    struct kafka_share *share =
+        kafka_row(l, &l->shares, known ? (uint32_t)known - 1 : l->shares.count, sizeof *share);
+    if (share && !known) {
+        *share = (struct kafka_share){.group = group,
+                                      .partition = partition,
+                                      .account = first_member(l, group, node),
+                                      .committed = -1,
+                                      .first_processed = -1};
+        kafka_retain(l, KAFKA_KEY_SHARE, partition, group, l->shares.count);
+    }
+    return share;
+}
+
+/* A member that was removed goes on until it finds out; fencing must make that harmless. */
+static bool is_member(const struct kafka_ledger *l, uint64_t member)
+{
+    return member && !kafka_recall(l, KAFKA_KEY_REMOVED, 0, member);
+}
+
+static void judge_owner(struct kafka_ledger *l, uint32_t node, struct kafka_share *share,
+                        const struct kafka_observation *o)
+{
+    const bool takes = o->what == KAFKA_SAW_ASSIGNMENT;
+    if (!is_member(l, o->member)) {
+        return;
+    }
+    kafka_judged(l, node, KAFKA_TWO_OWNERS, 1);
+    if (share->owner != o->member && is_member(l, share->owner)) {
+        kafka_found(l, node, KAFKA_TWO_OWNERS, 1, NULL,
+                    "at %" PRIu64 " ms %s %s partition %" PRIu32 ", which %s owned",
+                    sim_checker_now_ns(l->checker) / SIM_MS, sim_checker_name(l->checker, node),
+                    takes ? "took" : "read", o->partition,
+                    sim_checker_name(l->checker, share->owner_node));
+    }
+    if (takes) {
+        share->owner = o->member;
+        share->owner_node = node;
+    }
+}
+
+/* ---- Records ------------------------------------------------------------------------------- */
+
+static struct kafka_stretch *stretch_of(struct kafka_ledger *l, uint32_t node,
+                                        const struct kafka_observation *o)
+{
+    const uint64_t consumer = (uint64_t)node << 32 | o->client;
+    const bool begins = !(o->traits & KAFKA_TRAIT_CONTINUES);
+    const uint32_t number =
+        begins ? l->stretches.count
+               : (uint32_t)kafka_recall(l, KAFKA_KEY_STRETCH, o->partition, consumer);
+    struct kafka_stretch *stretch = kafka_row(l, &l->stretches, number, sizeof *stretch);
+    if (stretch && begins) {
+        struct kafka_final_log *log = kafka_final_log(l, o->partition);
+        *stretch = (struct kafka_stretch){.next = log->stretches,
+                                          .number = number,
+                                          .read_committed = o->traits & KAFKA_TRAIT_READ_COMMITTED,
+                                          .begin = o->offset};
+        log->stretches = stretch;
+        kafka_retain(l, KAFKA_KEY_STRETCH, o->partition, consumer, number);
+    }
+    return stretch;
+}
+
+/* Count the records that arrive after one which their producer sent later, to any partition. */
+static void note_overtaking(struct kafka_ledger *l, uint32_t node, const struct kafka_write *write,
+                            uint32_t count)
+{
+    if (write->sent_ns < kafka_recall(l, KAFKA_KEY_NEWEST, node, write->node)) {
+        kafka_account(l, node)->overtaken += count;
+    } else {
+        kafka_retain(l, KAFKA_KEY_NEWEST, node, write->node, write->sent_ns);
+    }
+}
+
+static void end_gap(struct kafka_ledger *l, struct kafka_share *share)
+{
+    const uint64_t now_ns = sim_checker_now_ns(l->checker);
+    kafka_raise(&kafka_account(l, share->account)->read_gap_ns,
+                share->read_ns ? now_ns - share->read_ns : 0);
+    share->read_ns = now_ns;
+}
+
+static void note_poll(struct kafka_ledger *l, uint32_t node, struct kafka_share *share,
+                      const struct kafka_observation *o)
+{
+    const struct kafka_write *write =
+        kafka_write_of(l, o->partition, o->first_value, o->created_ns);
+    struct kafka_stretch *stretch = stretch_of(l, node, o);
+    struct kafka_read *read =
+        write && stretch ? kafka_row(l, &l->reads, l->reads.count, sizeof *read) : NULL;
+    if (!read) {
+        return;
+    }
+    *read = (struct kafka_read){write,
+                                stretch,
+                                o->offset,
+                                o->index,
+                                o->count,
+                                node,
+                                write->txn && write->txn->state == KAFKA_SEEN_OPEN};
+    stretch->end = o->offset + o->count;
+    share->committed = o->group ? share->committed : stretch->end;
+    kafka_raise(&kafka_account(l, node)->delay_max_ns,
+                sim_checker_now_ns(l->checker) - write->sent_ns);
+    end_gap(l, share);
+    note_overtaking(l, node, write, o->count);
+    judge_owner(l, node, share, o);
+}
+
+/* Processed offsets are bits, 32 to an entry of the map. */
+static uint64_t done_key(const struct kafka_share *share, int64_t offset)
+{
+    return sim_mix64(share->group) + (uint64_t)offset / 32;
+}
+
+static void note_processing(struct kafka_ledger *l, uint32_t node, struct kafka_share *share,
+                            const struct kafka_observation *o)
+{
+    struct kafka_account *account = kafka_account(l, node);
+    for (int64_t offset = o->offset; offset < o->offset + o->count; offset++) {
+        const uint64_t bits =
+            kafka_recall(l, KAFKA_KEY_DONE, o->partition, done_key(share, offset));
+        const uint64_t bit = UINT64_C(1) << (uint64_t)offset % 32;
+        ++*(bits & bit ? &account->done_again : &account->processed);
+        kafka_retain(l, KAFKA_KEY_DONE, o->partition, done_key(share, offset), bits | bit);
+    }
+    if (o->group && share->first_processed < 0) {
+        share->first_processed = o->offset;
+    }
+    if (o->traits & KAFKA_TRAIT_POLLED_AHEAD) {
+        share->reason = ", as a poll commits records that the application has not finished";
+    }
+}
+
+static void note_reset(struct kafka_share *share, int cause)
+{
+    if (cause) {
+        share->reason = ", as auto.offset.reset applies after OFFSET_OUT_OF_RANGE";
+    } else if (share->read_ns > 0 && share->committed < 0) {
+        share->reason = ", as auto.offset.reset applies before the first commit";
+    }
+}
+
+/* ---- Observations -------------------------------------------------------------------------- */
+
+static void note_of_partition(struct kafka_ledger *l, uint32_t node,
+                              const struct kafka_observation *o)
+{
+    struct kafka_share *share = share_of(l, node, o, o->partition);
+    if (!share) {
+        return;
+    }
+    switch (o->what) {
+    case KAFKA_SAW_POLL:
+        note_poll(l, node, share, o);
+        break;
+    case KAFKA_SAW_PROCESSING:
+        note_processing(l, node, share, o);
+        break;
+    case KAFKA_SAW_RESET:
+        note_reset(share, o->error);
+        break;
+    case KAFKA_SAW_ASSIGNMENT:
+        judge_owner(l, node, share, o);
+        break;
+    case KAFKA_SAW_REVOCATION:
+        share->owner = share->owner == o->member ? 0 : share->owner;
+        break;
+    case KAFKA_SAW_COMMIT:
+        share->committed = o->offset > share->committed ? o->offset : share->committed;
+        break;
+    default:
+        assert(o->what == KAFKA_SAW_EXPIRY);
+        share->reason = ", as the group was empty for offsets.retention.minutes";
+        break;
+    }
+}
+
+void kafka_reads_observed(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o)
+{
+    struct kafka_account *account = kafka_account(l, node);
+    const uint64_t now_ns = sim_checker_now_ns(l->checker);
+    switch (o->what) {
+    case KAFKA_SAW_SUBSCRIPTION:
+        account->group = o->group;
+        for (uint32_t i = 0; i < o->count; i++) {
+            (void)share_of(l, node, o, o->partition + i);
+        }
+        break;
+    case KAFKA_SAW_JOINING:
+        account->joining_ns = now_ns + 1;
+        break;
+    case KAFKA_SAW_JOINED:
+        kafka_raise(&account->join_max_ns, now_ns + 1 - account->joining_ns);
+        account->joining_ns = 0;
+        break;
+    case KAFKA_SAW_REBALANCE:
+        kafka_account(l, first_member(l, o->group, node))->rebalances++;
+        break;
+    case KAFKA_SAW_REMOVAL:
+        kafka_retain(l, KAFKA_KEY_REMOVED, 0, o->member, 1);
+        break;
+    default:
+        note_of_partition(l, node, o);
+        break;
+    }
+}
+
+/* ---- At the end ---------------------------------------------------------------------------- */
+
+static void judge_read(struct kafka_ledger *l, const struct kafka_read *read)
+{
+    const struct kafka_write *w = read->write;
+    if (!w->txn || !read->stretch->read_committed) {
+        return;
+    }
+    kafka_judged(l, read->node, KAFKA_DIRTY_READ, read->count);
+    if (read->early || w->fate == KAFKA_FATE_ABORTED || w->txn->state == KAFKA_SEEN_ABORTED) {
+        kafka_found(l, read->node, KAFKA_DIRTY_READ, read->count, kafka_torn_reason(l, w->node),
+                    "the transaction of offset %" PRId64 " of partition %" PRIu32 " was %s",
+                    read->offset, w->partition, read->early ? "still open" : "aborted");
+    }
+}
+
+static void judge_skips(struct kafka_ledger *l, const struct kafka_share *share,
+                        const struct kafka_final_log *log)
+{
+    for (uint64_t number = log->begin; number < log->end; number++) {
+        struct kafka_batch batch;
+        const struct kafka_write *w = kafka_final_batch(l, share->partition, number, &batch);
+        for (int64_t offset = batch.base;
+             w && w->fate == KAFKA_FATE_COMMITTED && offset < batch.base + batch.count; offset++) {
+            if (offset < share->first_processed || offset >= share->committed) {
+                continue;
+            }
+            kafka_judged(l, share->account, KAFKA_SKIPPED, 1);
+            if (!(kafka_recall(l, KAFKA_KEY_DONE, share->partition, done_key(share, offset)) >>
+                      offset % 32 &
+                  1)) {
+                kafka_found(l, share->account, KAFKA_SKIPPED, 1,
+                            share->reason ? share->reason : l->damage,
+                            "the first is at offset %" PRId64 " of partition %" PRIu32, offset,
+                            share->partition);
+            }
+        }
+    }
+}
+
+static void judge_share(struct kafka_ledger *l, struct kafka_share *share)
+{
+    struct kafka_account *account = kafka_account(l, share->account);
+    const struct kafka_final_log *log = kafka_final_log(l, share->partition);
+    const int64_t done = share->committed > 0 ? share->committed : 0;
+    end_gap(l, share);
+    if (log && log->leader) {
+        const int64_t stable = kafka_log_stable(&log->leader->log);
+        account->lag += log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
+        account->lag_stable += stable > done ? (uint64_t)(stable - done) : 0;
+    }
+    if (log && share->first_processed >= 0) {
+        judge_skips(l, share, log);
+    }
+}
+
+void kafka_reads_judge(struct kafka_ledger *l)
+{
+    for (uint32_t i = 0; i < l->reads.count; i++) {
+        judge_read(l, kafka_row(l, &l->reads, i, sizeof(struct kafka_read)));
+    }
+    for (uint32_t i = 0; i < l->shares.count; i++) {
+        judge_share(l, kafka_row(l, &l->shares, i, sizeof(struct kafka_share)));
+    }
+    /* A coordinator that has lost the end of its journal may not know all members. */
+    for (uint32_t node = 0; l->damage && node < l->accounts.count; node++) {
+        struct kafka_account *account = kafka_account(l, node);
+        if (account) {
+            account->findings[KAFKA_TWO_OWNERS].reason = l->damage;
+        }
+    }
+}

@@ -1,0 +1,284 @@
+/* What became of the batches that producers sent, and which hazard explains it. */
+#include "nodes/kafka/checks/ledger.h"
+#include "nodes/kafka/coordinator/transactions.h"
+
+#include <inttypes.h>
+
+#define UNCLEAN ", after an unclean election"
+#define RENUMBERED                                                                                 \
+    ", as a producer numbers its batches anew if the leader does not recognise them (KAFKA-9199, " \
+    "KAFKA-14359)"
+
+/* ---- During the run ------------------------------------------------------------------------ */
+
+struct kafka_write *kafka_write_of(struct kafka_ledger *l, uint32_t partition, uint64_t first_value,
+                                   uint64_t created_ns)
+{
+    const uint64_t found =
+        kafka_recall(l, KAFKA_KEY_WRITE, partition, sim_mix64(first_value) ^ created_ns);
+    return found ? kafka_row(l, &l->writes, (uint32_t)found - 1, sizeof(struct kafka_write)) : NULL;
+}
+
+static struct kafka_seen_txn *txn_of(struct kafka_ledger *l, uint32_t node, uint32_t client)
+{
+    return kafka_row(l, &l->txns, (uint32_t)kafka_recall(l, KAFKA_KEY_TXN, node, client),
+                     sizeof(struct kafka_seen_txn));
+}
+
+static void note_send(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o)
+{
+    struct kafka_write *write = kafka_row(l, &l->writes, l->writes.count, sizeof *write);
+    if (write) {
+        *write = (struct kafka_write){
+            .txn = o->traits & KAFKA_TRAIT_TRANSACTIONAL ? txn_of(l, node, o->client) : NULL,
+            .number = l->record_count + 1,
+            .sent_ns = sim_checker_now_ns(l->checker),
+            .offset = -1,
+            .partition = o->partition,
+            .count = o->count,
+            .node = node,
+            .client = o->client,
+            .traits = (uint16_t)o->traits};
+        l->record_count += o->count;
+        kafka_final_log(l, o->partition)->written = true;
+        kafka_retain(l, KAFKA_KEY_WRITE, o->partition, sim_mix64(o->first_value) ^ o->created_ns,
+                     l->writes.count);
+    }
+}
+
+static void note_acknowledgement(struct kafka_ledger *l, struct kafka_write *write,
+                                 const struct kafka_observation *o)
+{
+    struct kafka_account *account = kafka_account(l, write->node);
+    struct kafka_final_log *log = kafka_final_log(l, o->partition);
+    const struct kafka_broker *b =
+        sim_checker_state(l->checker, sim_checker_node(l->checker, o->broker));
+    const struct kafka_slot *slot = b ? kafka_slot(b, o->partition) : NULL;
+    if (slot && slot->replica.role == KAFKA_LEADER &&
+        (log->min_isr == 0 || slot->replica.min_isr < log->min_isr)) {
+        log->min_isr = slot->replica.min_isr;
+    }
+    write->offset = o->offset;
+    write->leader_epoch = o->leader_epoch;
+    write->acked_ns = sim_checker_now_ns(l->checker);
+    *(l->last_acked ? &l->last_acked->next_acked : &l->first_acked) = write;
+    l->last_acked = write;
+    account->acked_batches++;
+    account->ack_sum_ns += o->waited_ns;
+    kafka_raise(&account->ack_max_ns, o->waited_ns);
+}
+
+static void note_result(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o)
+{
+    struct kafka_write *write = kafka_write_of(l, o->partition, o->first_value, o->created_ns);
+    if (o->error) {
+        kafka_account(l, node)->given_up += o->count;
+    } else if (write && o->what == KAFKA_SAW_RENUMBERING) {
+        write->renumbered = true;
+    } else if (write && !write->done) {
+        write->done = true;
+        if (!(write->traits & KAFKA_TRAIT_ACKS_0)) {
+            note_acknowledgement(l, write, o);
+        }
+    }
+}
+
+void kafka_writes_observed(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o)
+{
+    if (o->what == KAFKA_SAW_SEND) {
+        note_send(l, node, o);
+    } else if (o->what == KAFKA_SAW_TIMEOUT) {
+        kafka_account(l, node)->timed_out = true;
+    } else if (o->what == KAFKA_SAW_TRANSACTION) {
+        if (o->state == KAFKA_SEEN_OPEN) {
+            kafka_retain(l, KAFKA_KEY_TXN, node, o->client, l->txns.count);
+        }
+        struct kafka_seen_txn *txn = txn_of(l, node, o->client);
+        if (txn) {
+            txn->state = o->state;
+        }
+    } else {
+        note_result(l, node, o);
+    }
+}
+
+/* ---- Hazards ------------------------------------------------------------------------------- */
+
+static bool has_rule(const struct kafka_ledger *l, enum kafka_rule rule)
+{
+    return kafka_has_rule(kafka_rules(sim_checker_setting(l->checker, KAFKA_SET_VERSION)), rule);
+}
+
+/* Why records that were committed at `since_ns` may be gone without an unclean election. */
+static const char *replication_hazard(const struct kafka_ledger *l, uint64_t since_ns,
+                                      uint32_t min_isr)
+{
+    uint32_t lossy = 0;
+    for (uint32_t i = 0; i < sim_checker_nodes(l->checker); i++) {
+        lossy += sim_checker_data_lost_ns(l->checker, sim_checker_node(l->checker, i)) > since_ns;
+    }
+    if (lossy > 0 && lossy >= min_isr) {
+        return ", as at least min.insync.replicas brokers lost their disk or unflushed data";
+    }
+    if (lossy > 0 &&
+        !sim_checker_setting_named(l->checker, "eligible.leader.replicas.version", 0)) {
+        return ", as without eligible leader replicas a broker that has lost data may lead "
+               "(KIP-966)";
+    }
+    return has_rule(l, KAFKA_RULE_FENCED_FETCH)
+               ? NULL
+               : ", as replication before Kafka 2.1 allows (KIP-101, KIP-279, KIP-320)";
+}
+
+static const char *loss_reason(const struct kafka_ledger *l, const struct kafka_final_log *log,
+                               const struct kafka_write *w)
+{
+    return w->traits & KAFKA_TRAIT_ACKS_1         ? ", as acks=1 allows"
+           : w->leader_epoch < log->unclean_epoch ? UNCLEAN
+                                                  : replication_hazard(l, w->sent_ns, log->min_isr);
+}
+
+static const char *order_reason(struct kafka_ledger *l, const struct kafka_write *w)
+{
+    if (w->traits & KAFKA_TRAIT_IDEMPOTENT) {
+        return w->renumbered ? RENUMBERED : NULL;
+    }
+    return w->traits & (KAFKA_TRAIT_PIPELINED | KAFKA_TRAIT_ACKS_0)
+               ? ", as several requests in flight without enable.idempotence allow"
+               : l->damage;
+}
+
+const char *kafka_torn_reason(struct kafka_ledger *l, uint32_t node)
+{
+    return sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) < 2 &&
+                   kafka_account(l, node)->timed_out
+               ? ", as transaction.version 1 lets a late request act on the next transaction "
+                 "(KAFKA-17754)"
+               : l->damage;
+}
+
+/* ---- At the end ---------------------------------------------------------------------------- */
+
+static void judge_presence(struct kafka_ledger *l, const struct kafka_write *w)
+{
+    const struct kafka_final_log *log = kafka_final_log(l, w->partition);
+    const bool missing = w->copies == 0 && !w->kept;
+    if (w->traits & KAFKA_TRAIT_ACKS_0) {
+        const bool in_flight = sim_checker_now_ns(l->checker) - w->sent_ns < SIM_S;
+        const bool deleted = log->start > 0 && w->sent_ns <= log->oldest_ns;
+        kafka_account(l, w->node)->sent_lost += missing && !in_flight && !deleted ? w->count : 0;
+    } else if (w->done) {
+        kafka_judged(l, w->node, KAFKA_LOST, w->count);
+        if (missing && w->offset >= log->start) {
+            kafka_found(l, w->node, KAFKA_LOST, w->count, loss_reason(l, log, w),
+                        "the first was at offset %" PRId64 " of partition %" PRIu32, w->offset,
+                        w->partition);
+        }
+    }
+    kafka_judged(l, w->node, KAFKA_DUPLICATED, w->copies > 0 ? w->count : 0);
+    if (w->copies > 1) {
+        const char *reason = !(w->traits & KAFKA_TRAIT_IDEMPOTENT)
+                                 ? ", as retries without enable.idempotence allow"
+                             : w->renumbered ? RENUMBERED
+                                             : NULL;
+        kafka_found(l, w->node, KAFKA_DUPLICATED, w->count, reason,
+                    "the first is at offset %" PRId64 " of partition %" PRIu32, w->found_at,
+                    w->partition);
+    }
+}
+
+/* The first copy of a batch counts. A batch that was given up may arrive at any time. */
+static void judge_order(struct kafka_ledger *l, const struct kafka_write *w, uint32_t number)
+{
+    const uint64_t producer = (uint64_t)w->node << 32 | w->client;
+    const uint64_t last = kafka_recall(l, KAFKA_KEY_ORDER, w->partition, producer);
+    const struct kafka_write *earlier =
+        last ? kafka_row(l, &l->writes, (uint32_t)last - 1, sizeof *w) : w;
+    kafka_judged(l, w->node, KAFKA_REORDERED, w->count);
+    if (w->found_at >= earlier->found_at) {
+        kafka_retain(l, KAFKA_KEY_ORDER, w->partition, producer, (uint64_t)number + 1);
+        return;
+    }
+    kafka_found(l, w->node, KAFKA_REORDERED, w->count, order_reason(l, earlier),
+                "in partition %" PRIu32 " offset %" PRId64 " was sent after offset %" PRId64,
+                w->partition, w->found_at, earlier->found_at);
+}
+
+/* Markers may be missing, because they are still in flight, but none may be wrong. */
+static void judge_atomicity(struct kafka_ledger *l, const struct kafka_write *w)
+{
+    const bool committed = w->fate == KAFKA_FATE_COMMITTED;
+    const enum kafka_seen_state state = w->txn->state;
+    const char *contradiction = NULL;
+    if (committed && (state == KAFKA_SEEN_OPEN || state == KAFKA_SEEN_ABORTED)) {
+        contradiction = "its producer never asked to commit it";
+    } else if (!committed && state == KAFKA_SEEN_COMMITTED) {
+        contradiction = "its producer was told that it is committed";
+    } else if (w->txn->fates & ~(1u << w->fate)) {
+        contradiction = "other records of its transaction are not";
+    }
+    w->txn->fates |= (uint8_t)(contradiction ? 0 : 1u << w->fate);
+    kafka_judged(l, w->node, KAFKA_TORN, w->count);
+    if (contradiction) {
+        kafka_found(l, w->node, KAFKA_TORN, w->count, kafka_torn_reason(l, w->node),
+                    "offset %" PRId64 " of partition %" PRIu32 " is %s, but %s", w->found_at,
+                    w->partition, committed ? "committed" : "aborted", contradiction);
+    }
+}
+
+/* As kafka-transactions.sh find-hanging does: compare the partitions with the coordinator. */
+static void judge_ending(struct kafka_ledger *l, const struct kafka_txn *t)
+{
+    const bool verified = sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) >= 2 ||
+                          (has_rule(l, KAFKA_RULE_TXN_VERIFICATION) &&
+                           sim_checker_setting(l->checker, KAFKA_SET_TXN_VERIFICATION));
+    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
+        const struct kafka_final_log *log = kafka_final_log(l, partition);
+        const struct kafka_txn_partition *part = kafka_txn_part(t, partition);
+        for (uint32_t i = 0; log->leader && i < log->leader->log.producers.count; i++) {
+            const struct kafka_sequence *s = &log->leader->log.producers.list[i];
+            if (s->producer != t->now.producer) {
+                continue;
+            }
+            kafka_judged(l, log->node, KAFKA_HANGING, 1);
+            if (part && !part->marked && t->abandoned) {
+                kafka_found(l, log->node, KAFKA_HANGING, 1, l->damage,
+                            "the coordinator stays in %s, and has given up the marker of partition "
+                            "%" PRIu32,
+                            kafka_transaction_states[t->now.state], partition);
+            } else if (!part && s->open_from >= 0) {
+                kafka_found(l, log->node, KAFKA_HANGING, 1,
+                            verified
+                                ? l->damage
+                                : ", as a late Produce may do without the verification of KIP-890",
+                            "one is open from offset %" PRId64 " of partition %" PRIu32
+                            ", and unknown to its coordinator",
+                            s->open_from, partition);
+            }
+        }
+    }
+}
+
+void kafka_writes_judge(struct kafka_ledger *l)
+{
+    l->damage = replication_hazard(l, 0, UINT32_MAX);
+    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
+        l->damage = kafka_final_log(l, partition)->unclean_epoch > 0 ? UNCLEAN : l->damage;
+    }
+    for (uint32_t i = 0; i < l->writes.count; i++) {
+        const struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
+        judge_presence(l, w);
+        if (w->done && w->copies > 0) {
+            judge_order(l, w, i);
+        }
+        if (w->txn && w->fate >= KAFKA_FATE_COMMITTED) {
+            judge_atomicity(l, w);
+        }
+    }
+    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
+        const struct kafka_journal *j = kafka_final_journal(l, partition);
+        for (uint32_t i = 0; j && i < j->txn_count; i++) {
+            judge_ending(l, &j->txns[i]);
+        }
+    }
+}

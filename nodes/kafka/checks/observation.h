@@ -1,0 +1,71 @@
+/* What clients and coordinators report to the checks of their cluster, with sim_observe(). The
+ * components report by themselves, so every node that embeds one is checked. */
+#ifndef NODES_KAFKA_CHECKS_OBSERVATION_H
+#define NODES_KAFKA_CHECKS_OBSERVATION_H
+
+#include "sim/node.h"
+
+/* The comments name the fields that are set. "Batch" stands for partition, first_value and
+ * created_ns, which together identify one. */
+enum kafka_observed {
+    /* By producers, all with `client`: */
+    KAFKA_SAW_SEND,        /* The first attempt: batch, count, traits. */
+    KAFKA_SAW_RESULT,      /* batch, count, error, offset, broker, leader_epoch, waited_ns */
+    KAFKA_SAW_RENUMBERING, /* batch: its leader could not tell whether it was written. */
+    KAFKA_SAW_TIMEOUT,     /* A request was given up, and may still arrive. */
+    KAFKA_SAW_TRANSACTION, /* state */
+    /* By consumers, all with `client`, `group` and `member`: */
+    KAFKA_SAW_SUBSCRIPTION, /* partition, count: the topic of its group. */
+    KAFKA_SAW_POLL,         /* batch, index, count, offset, traits */
+    KAFKA_SAW_PROCESSING,   /* partition, offset, count, traits */
+    KAFKA_SAW_RESET,        /* partition, error: the position jumps. */
+    KAFKA_SAW_ASSIGNMENT,   /* partition */
+    KAFKA_SAW_REVOCATION,   /* partition */
+    KAFKA_SAW_JOINING,      /* It has no assignment from now on. */
+    KAFKA_SAW_JOINED,
+    /* By group coordinators, all with `group`: */
+    KAFKA_SAW_REBALANCE,
+    KAFKA_SAW_REMOVAL, /* member */
+    KAFKA_SAW_COMMIT,  /* partition, offset */
+    KAFKA_SAW_EXPIRY,  /* partition: an empty group has lost its offset. */
+};
+
+enum kafka_trait {
+    KAFKA_TRAIT_ACKS_0 = 1,
+    KAFKA_TRAIT_ACKS_1 = 2,
+    KAFKA_TRAIT_IDEMPOTENT = 4,
+    KAFKA_TRAIT_PIPELINED = 8, /* More than one request may be in flight. */
+    KAFKA_TRAIT_TRANSACTIONAL = 16,
+    KAFKA_TRAIT_READ_COMMITTED = 32,
+    KAFKA_TRAIT_CONTINUES = 64,     /* No assignment, seek or reset since the last poll. */
+    KAFKA_TRAIT_POLLED_AHEAD = 128, /* The application polled again before it had processed them. */
+};
+
+/* A transaction as its producer knows it. */
+enum kafka_seen_state {
+    KAFKA_SEEN_OPEN,
+    KAFKA_SEEN_COMMITTING,
+    KAFKA_SEEN_COMMITTED,
+    KAFKA_SEEN_ABORTED
+};
+
+struct kafka_observation {
+    enum kafka_observed what;
+    uint32_t client;    /* Tells the components of a node apart. */
+    uint32_t partition; /* Over all topics. */
+    uint32_t index;     /* Of the first record, within its batch. */
+    uint32_t count;     /* Of records. */
+    uint32_t traits;    /* enum kafka_trait */
+    uint32_t broker;    /* The place of the one that was asked last. */
+    enum kafka_seen_state state;
+    int32_t leader_epoch;
+    int error;
+    uint64_t waited_ns;
+    int64_t offset;
+    uint64_t first_value;
+    uint64_t created_ns;
+    uint64_t group; /* Hash of the group.id; 0: none. */
+    uint64_t member;
+};
+
+#endif

@@ -1,0 +1,48 @@
+/* What producers and consumers have in common. A kind that embeds any of them
+ *
+ *   - begins its settings with KAFKA_CLIENT_SETTINGS, and numbers the rest from
+ *     KAFKA_CLIENT_SETTING_COUNT;
+ *   - lists kafka_protocol, and sets `streams` and `hears_closing`;
+ *   - passes each event to each component.
+ *
+ * nodes/kafka/apps/processor.c is an example with both. */
+#ifndef NODES_KAFKA_CLIENT_CLIENT_H
+#define NODES_KAFKA_CLIENT_CLIENT_H
+
+#include "nodes/kafka/common/settings.h"
+
+enum kafka_client_setting {
+    KAFKA_CLIENT_SERVERS,
+    KAFKA_CLIENT_VERSION,
+    KAFKA_CLIENT_REQUEST_TIMEOUT,
+    KAFKA_CLIENT_BACKOFF,
+    KAFKA_CLIENT_METADATA_AGE,
+    KAFKA_CLIENT_SETTING_COUNT
+};
+
+/* clang-format off */
+#define KAFKA_CLIENT_SETTINGS \
+    KAFKA_SERVERS("bootstrap.servers", "the group of the brokers"), \
+    KAFKA_VERSION_SETTING, \
+    KAFKA_NUMBER("request.timeout.ms", 30000, 1, "a request without an answer fails after this"), \
+    KAFKA_NUMBER("retry.backoff.ms", 100, 0, "pause after a failed request"), \
+    KAFKA_NUMBER("metadata.max.age.ms", 300000, 1, "the leaders are asked for this often")
+
+/* Rows for a topic, which must be given, for an optional text, and for a choice. */
+#define KAFKA_TOPIC_SETTING(setting, text) \
+    {.name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .summary = text}
+#define KAFKA_NAME_SETTING(setting, text) \
+    {.name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1, .summary = text}
+#define KAFKA_CHOICE_SETTING(setting, names, index, text) \
+    {.name = setting, .type = SIM_SETTING_CHOICE, .standard = {index, index}, .choices = names, \
+     .summary = text}
+/* clang-format on */
+
+/* The number of a component's first request. It is random, so that the component does not mistake
+ * an answer to another one, or to the node before a restart, for its own. */
+static inline int32_t kafka_first_request(struct sim_env *env)
+{
+    return (int32_t)sim_random_between(env, 1, INT32_MAX / 2);
+}
+
+#endif

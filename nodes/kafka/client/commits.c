@@ -1,0 +1,84 @@
+/* A consumer commits its positions, and resumes at the committed ones in partitions that it gets.
+ */
+#include "nodes/kafka/client/consumer_internal.h"
+
+void kafka_commits_note(struct kafka_consumer *c, struct sim_env *env)
+{
+    c->group.committed_ns = sim_monotonic_ns(env);
+    for (uint32_t i = 0; c->group.channel.key && i < position_count(c); i++) {
+        struct kafka_position *position = &c->positions[i];
+        if (position->state == KAFKA_FETCHING) {
+            position->commits = true;
+            position->commit_offset = position->offset;
+            position->asked = false;
+        }
+    }
+}
+
+void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env)
+{
+    kafka_commits_note(c, env);
+    kafka_member_advance(c, env);
+}
+
+void kafka_commits_send(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    struct kafka_out out = kafka_message_new(env, position_count(c) * KAFKA_OFFSET_BYTES);
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        struct kafka_position *position = &c->positions[i];
+        position->asked = position->commits;
+        if (position->asked) {
+            kafka_put32(&out, (int32_t)(c->routes.first + i));
+            kafka_put64(&out, position->commit_offset);
+        }
+    }
+    kafka_channel_send(&m->channel, env, KAFKA_OFFSET_COMMIT, m->id, m->generation, &out, 0);
+    sim_release(env, out.bytes);
+}
+
+void kafka_commits_ended(struct kafka_consumer *c)
+{
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        c->positions[i].commits = c->positions[i].commits && !c->positions[i].asked;
+    }
+}
+
+void kafka_commits_fetch(struct kafka_consumer *c, struct sim_env *env)
+{
+    uint8_t bytes[4 + KAFKA_PARTITIONS_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_member *m = &c->group;
+    struct kafka_partitions wanted = {{0}};
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        c->positions[i].asked = c->positions[i].state == KAFKA_RESUMING;
+        if (c->positions[i].asked) {
+            kafka_partitions_add(&wanted, i);
+        }
+    }
+    kafka_put32(&out, (int32_t)c->routes.first);
+    kafka_put_partitions(&out, &wanted);
+    kafka_channel_send(&m->channel, env, KAFKA_OFFSET_FETCH, m->id, m->generation, &out, 0);
+}
+
+static bool awaits_offset(const struct kafka_consumer *c, uint32_t partition)
+{
+    return partition < position_count(c) && c->positions[partition].state == KAFKA_RESUMING &&
+           c->positions[partition].asked;
+}
+
+void kafka_commits_fetched(struct kafka_consumer *c, struct sim_env *env, struct kafka_in *answer)
+{
+    while (kafka_left(answer) >= KAFKA_OFFSET_BYTES && !answer->bad) {
+        const uint32_t partition = (uint32_t)kafka_take32(answer) - c->routes.first;
+        const int64_t offset = kafka_take64(answer);
+        if (offset >= 0 && awaits_offset(c, partition)) {
+            kafka_consumer_seek(c, partition, offset);
+        }
+    }
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        if (awaits_offset(c, i)) {
+            kafka_consumer_reset(c, env, i, KAFKA_NONE);
+        }
+    }
+}

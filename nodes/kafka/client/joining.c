@@ -1,0 +1,149 @@
+/* The requests with which a member joins its group, stays in it and leaves it. Their answers set
+ * its target, which the next poll applies. */
+#include "nodes/kafka/client/consumer_internal.h"
+#include "nodes/kafka/metadata/image.h"
+
+#define JOIN_MARGIN_NS (5 * SIM_S) /* Beyond the time for which the coordinator may wait. */
+
+static void send_subscription(struct kafka_member *m, struct sim_env *env, uint32_t message,
+                              int64_t id, int32_t epoch, const struct kafka_subscription *s)
+{
+    uint8_t bytes[KAFKA_SUBSCRIPTION_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put_subscription(&out, s);
+    kafka_channel_send(&m->channel, env, message, id, epoch, &out,
+                       message == KAFKA_JOIN_GROUP ? s->rebalance_ms * SIM_MS + JOIN_MARGIN_NS : 0);
+}
+
+/* ---- KIP-848 ------------------------------------------------------------------------------- */
+
+/* It reports all that it holds or is about to take, so that none of it goes to another member. */
+static void send_consumer_heartbeat(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    struct kafka_subscription s = m->subscription;
+    s.owned = m->has_target ? m->target : (struct kafka_partitions){{0}};
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        if (c->positions[i].state != KAFKA_UNASSIGNED) {
+            kafka_partitions_add(&s.owned, i);
+        }
+    }
+    send_subscription(m, env, KAFKA_CONSUMER_GROUP_HEARTBEAT, m->id,
+                      m->state == KAFKA_JOINING ? 0 : m->generation, &s);
+}
+
+static void take_consumer_heartbeat(struct kafka_member *m, struct kafka_in *in)
+{
+    m->generation = kafka_take32(in);
+    m->heartbeat_ns = (uint32_t)kafka_take32(in) * SIM_MS;
+    m->target = kafka_take_partitions(in);
+    m->has_target = !m->joined || memcmp(&m->target, &m->subscription.owned, sizeof m->target) != 0;
+}
+
+/* ---- The classic protocol ------------------------------------------------------------------ */
+
+static void send_join(struct kafka_member *m, struct sim_env *env)
+{
+    struct kafka_subscription s = m->subscription;
+    if (s.assignor < KAFKA_STICKY) { /* The others do not look at the last assignment. */
+        s.owned = (struct kafka_partitions){{0}};
+        s.generation = -1;
+    }
+    send_subscription(m, env, KAFKA_JOIN_GROUP, m->id, m->generation, &s);
+}
+
+/* Only the leader is told the members, and assigns. If SyncGroup fails, the member joins again. */
+static void send_sync(struct kafka_member *m, struct sim_env *env, struct kafka_in *in)
+{
+    struct kafka_assignee *list = NULL;
+    uint32_t count = 0;
+    uint32_t capacity = 0;
+    m->generation = kafka_take32(in);
+    const bool leads = kafka_take32(in) != 0;
+    while (leads && kafka_left(in) > 0 && !in->bad &&
+           kafka_grow(env, &list, &capacity, count, sizeof *list)) {
+        list[count].id = kafka_take64(in);
+        list[count++].subscription = kafka_take_subscription(in);
+    }
+    kafka_run_assignor((enum kafka_assignor)m->subscription.assignor, list, count);
+    struct kafka_out out = kafka_message_new(env, count * (8 + KAFKA_PARTITIONS_BYTES));
+    for (uint32_t i = 0; i < count; i++) {
+        kafka_put64(&out, list[i].id);
+        kafka_put_partitions(&out, &list[i].assigned);
+    }
+    kafka_channel_send(&m->channel, env, KAFKA_SYNC_GROUP, m->id, m->generation, &out, 0);
+    sim_release(env, out.bytes);
+    sim_release(env, list);
+}
+
+/* ---- Both ---------------------------------------------------------------------------------- */
+
+void kafka_member_join(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    if (c->routes.count > KAFKA_GROUP_PARTITIONS) {
+        sim_fail(env, "a group reads a topic of at most %d partitions here",
+                 KAFKA_GROUP_PARTITIONS);
+    }
+    m->subscription.first = c->routes.first;
+    m->subscription.count = c->routes.count;
+    if (m->id == 0) {
+        m->id = (int64_t)sim_random_between(env, 1, INT64_MAX);
+        m->generation = -1;
+    }
+    if (m->reconciles) {
+        send_consumer_heartbeat(c, env);
+    } else {
+        send_join(m, env);
+    }
+}
+
+void kafka_member_heartbeat(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    if (m->reconciles) {
+        send_consumer_heartbeat(c, env);
+        return;
+    }
+    uint8_t bytes[8];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put64(&out, (int64_t)m->subscription.instance);
+    kafka_channel_send(&m->channel, env, KAFKA_HEARTBEAT, m->id, m->generation, &out, 0);
+    /* A coordinator that is silent for a whole session counts as dead. */
+    if (m->subscription.session_ms < sim_setting(env, KAFKA_CLIENT_REQUEST_TIMEOUT)) {
+        sim_timer_set(env, m->channel.timer, m->subscription.session_ms * SIM_MS - m->heartbeat_ns);
+    }
+}
+
+/* It is sent once, and its answer is ignored. A static member keeps its place (KIP-345). */
+void kafka_member_sign_off(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    const bool is_static = m->subscription.instance != 0;
+    if (m->reconciles) {
+        send_subscription(m, env, KAFKA_CONSUMER_GROUP_HEARTBEAT, m->leaving_id,
+                          is_static ? KAFKA_EPOCH_RETURNS : KAFKA_EPOCH_LEAVES, &m->subscription);
+    } else if (!is_static) {
+        kafka_channel_send(&m->channel, env, KAFKA_LEAVE_GROUP, m->leaving_id, -1, NULL, 0);
+    }
+    m->leaving_id = 0;
+    kafka_channel_pause(&m->channel, env);
+}
+
+void kafka_member_answered(struct kafka_consumer *c, struct sim_env *env, struct kafka_in *answer)
+{
+    struct kafka_member *m = &c->group;
+    if (m->channel.message == KAFKA_JOIN_GROUP) {
+        send_sync(m, env, answer);
+        return;
+    }
+    if (m->channel.message == KAFKA_CONSUMER_GROUP_HEARTBEAT) {
+        take_consumer_heartbeat(m, answer);
+    } else if (m->channel.message == KAFKA_SYNC_GROUP) {
+        m->target = kafka_take_partitions(answer);
+        m->has_target = true;
+    } else {
+        return;
+    }
+    m->state = m->state == KAFKA_JOINING ? KAFKA_MEMBER : m->state;
+}

@@ -1,0 +1,134 @@
+/* Settings that Kafka's clients refuse to start with, or that their brokers refuse at the first
+ * request. Each message begins with the name of Kafka's exception or error. */
+#include "nodes/kafka/common/version.h"
+#include "nodes/kafka/config/review.h"
+#include "nodes/kafka/coordinator/assignor.h"
+
+/* Refuse a setting outside the limits that two settings of the brokers have. */
+static void review_limits(const struct sim_plan *plan, const struct sim_plan_node *node,
+                          struct sim_review *review, const char *error, const char *setting,
+                          const char *least, const char *most)
+{
+    const int64_t brokers = kafka_value(node, "bootstrap.servers");
+    const struct sim_plan_node *broker =
+        brokers >= 0 ? sim_group_node(plan, (uint32_t)brokers) : node;
+    const int64_t value = kafka_value(node, setting);
+    const bool low = value < kafka_value(broker, least);
+    if (low || (kafka_value(broker, most) >= 0 && value > kafka_value(broker, most))) {
+        kafka_refuse(review, setting, "%s: the brokers' %s is %lld", error, low ? least : most,
+                     (long long)kafka_value(broker, low ? least : most));
+    }
+}
+
+static void review_producer(const struct sim_plan *plan, const struct sim_plan_node *node,
+                            struct sim_review *review)
+{
+    const bool idempotent = kafka_value(node, "enable.idempotence") > 0;
+    const bool transactional = kafka_value(node, "transactional.id") >= 0;
+    if (idempotent && (kafka_value(node, "acks") < 2 || kafka_value(node, "retries") == 0)) {
+        kafka_refuse(review, kafka_value(node, "acks") < 2 ? "acks" : "retries",
+                     "ConfigException: an idempotent or transactional producer needs acks=all and "
+                     "retries above 0");
+    }
+    if (idempotent && kafka_value(node, "max.in.flight.requests.per.connection") > 5) {
+        kafka_refuse(review, "max.in.flight.requests.per.connection",
+                     "ConfigException: an idempotent producer has at most 5 requests in flight");
+    }
+    if (transactional && !idempotent) {
+        kafka_refuse(review, "enable.idempotence",
+                     "ConfigException: a transactional.id needs enable.idempotence=true");
+    }
+    if (transactional) {
+        review_limits(plan, node, review, "INVALID_TRANSACTION_TIMEOUT", "transaction.timeout.ms",
+                      "", "transaction.max.timeout.ms");
+    }
+    if (kafka_value(node, "delivery.timeout.ms") <
+        kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms")) {
+        kafka_refuse(
+            review, "delivery.timeout.ms",
+            "ConfigException: delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
+    }
+    if (kafka_value(node, "record.size") > kafka_value(node, "buffer.memory")) {
+        kafka_refuse(review, "record.size",
+                     "RecordTooLargeException: a record must fit into buffer.memory");
+    }
+}
+
+/* Each group protocol has settings that the other refuses. */
+static void review_protocol(const struct sim_plan_node *node, struct sim_review *review)
+{
+    static const struct {
+        const char *setting;
+        int64_t protocol;
+    } own[] = {{"partition.assignment.strategy", 0},
+               {"session.timeout.ms", 0},
+               {"heartbeat.interval.ms", 0},
+               {"group.remote.assignor", 1}};
+    const int64_t protocol = kafka_value(node, "group.protocol");
+    for (size_t i = 0; i < sizeof own / sizeof *own; i++) {
+        const uint32_t index = sim_setting_named(node->kind, own[i].setting);
+        if (protocol != own[i].protocol &&
+            node->settings[index].low != sim_setting_standard(node, index).low) {
+            kafka_refuse(review, own[i].setting,
+                         "ConfigException: %s cannot be set when group.protocol=%s", own[i].setting,
+                         protocol ? "consumer" : "classic");
+        }
+    }
+}
+
+static void review_assignor(const struct sim_plan *plan, const struct sim_plan_node *node,
+                            struct sim_review *review)
+{
+    const char *setting = "partition.assignment.strategy";
+    const int64_t text = kafka_value(node, setting);
+    const enum kafka_assignor assignor = kafka_assignor_named(text >= 0 ? plan->texts[text] : "");
+    if (assignor == KAFKA_ASSIGNORS) {
+        kafka_refuse(review, setting,
+                     "ClassNotFoundException: expected range, roundrobin, sticky, "
+                     "cooperative-sticky, or a class such as CooperativeStickyAssignor");
+    } else if (assignor == KAFKA_COOPERATIVE_STICKY &&
+               kafka_release(kafka_value(node, "kafka.version")) < 204) {
+        kafka_refuse(review, setting,
+                     "ClassNotFoundException: the cooperative assignor needs Kafka 2.4");
+    }
+}
+
+static void review_consumer(const struct sim_plan *plan, const struct sim_plan_node *node,
+                            struct sim_review *review)
+{
+    const bool commits = kafka_value(node, "enable.auto.commit") > 0;
+    review_protocol(node, review);
+    review_assignor(plan, node, review);
+    if (kafka_value(node, "heartbeat.interval.ms") >= kafka_value(node, "session.timeout.ms")) {
+        kafka_refuse(
+            review, "heartbeat.interval.ms",
+            "IllegalArgumentException: heartbeat.interval.ms must be below session.timeout.ms");
+    }
+    if (kafka_value(node, "group.id") >= 0) {
+        if (kafka_value(node, "group.protocol") == 0) {
+            review_limits(plan, node, review, "INVALID_SESSION_TIMEOUT", "session.timeout.ms",
+                          "group.min.session.timeout.ms", "group.max.session.timeout.ms");
+        }
+    } else if (commits) {
+        kafka_refuse(review, "enable.auto.commit",
+                     "InvalidConfigurationException: enable.auto.commit needs a group.id");
+    } else if (kafka_value(node, "input.topic") >= 0) {
+        kafka_refuse(review, "group.id",
+                     "InvalidGroupIdException: committing offsets needs a group.id");
+    }
+    if (commits && kafka_value(node, "transactional.id") >= 0) {
+        kafka_refuse(review, "enable.auto.commit",
+                     "offsets that are committed in transactions need enable.auto.commit=false");
+    }
+}
+
+void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    if (kafka_value(node, "acks") >= 0) {
+        review_producer(plan, node, review);
+    }
+    if (kafka_value(node, "group.protocol") >= 0) {
+        review_consumer(plan, node, review);
+    }
+}

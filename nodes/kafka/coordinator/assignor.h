@@ -1,0 +1,68 @@
+/* Assignors share the partitions of a topic among the members of a group. The group's leader runs
+ * them in the classic protocol, and the coordinator in that of KIP-848. */
+#ifndef NODES_KAFKA_COORDINATOR_ASSIGNOR_H
+#define NODES_KAFKA_COORDINATOR_ASSIGNOR_H
+
+#include "sim/base/base.h"
+
+#define KAFKA_GROUP_PARTITIONS 2048 /* Of a topic that a group subscribes to, at most. */
+#define KAFKA_PARTITION_WORDS (KAFKA_GROUP_PARTITIONS / 64)
+
+struct kafka_partitions { /* A set of partitions of one topic. */
+    uint64_t words[KAFKA_PARTITION_WORDS];
+};
+
+static inline bool kafka_partitions_has(const struct kafka_partitions *set, uint32_t partition)
+{
+    return partition < KAFKA_GROUP_PARTITIONS && (set->words[partition / 64] >> partition % 64 & 1);
+}
+
+static inline void kafka_partitions_add(struct kafka_partitions *set, uint32_t partition)
+{
+    set->words[partition / 64] |= UINT64_C(1) << partition % 64;
+}
+
+uint32_t kafka_partitions_count(struct kafka_partitions set);
+struct kafka_partitions kafka_partitions_union(struct kafka_partitions a,
+                                               struct kafka_partitions b);
+struct kafka_partitions kafka_partitions_minus(struct kafka_partitions a,
+                                               struct kafka_partitions b);
+struct kafka_partitions kafka_partitions_common(struct kafka_partitions a,
+                                                struct kafka_partitions b);
+
+enum kafka_assignor {
+    KAFKA_RANGE, /* Consecutive partitions; the first members get one more. */
+    KAFKA_ROUND_ROBIN,
+    KAFKA_STICKY, /* Balanced, with as few moves as possible (KIP-54); KIP-848's "uniform". */
+    KAFKA_COOPERATIVE_STICKY, /* The same, but a partition that moves stays unassigned until its
+                                 owner has revoked it (KIP-429). */
+    KAFKA_ASSIGNORS
+};
+
+struct kafka_subscription { /* What a member tells its group. */
+    uint32_t session_ms;
+    uint32_t rebalance_ms; /* max.poll.interval.ms */
+    uint64_t instance;     /* Hash of its group.instance.id; 0: none. */
+    uint32_t assignor;     /* enum kafka_assignor */
+    uint32_t first;        /* The topic: its first partition over all topics, */
+    uint32_t count;        /* and the number of its partitions. */
+    int32_t generation;    /* In which it was assigned `owned`; the newer of two claims counts. */
+    struct kafka_partitions owned;
+};
+
+struct kafka_assignee {
+    int64_t id;
+    struct kafka_subscription subscription;
+    struct kafka_partitions assigned; /* The result. */
+};
+
+/* Set `assigned` of all members. Sorts them by topic, then by group.instance.id or member id. */
+void kafka_run_assignor(enum kafka_assignor assignor, struct kafka_assignee *members,
+                        uint32_t count);
+
+/* The assignor that a partition.assignment.strategy selects. That is a list of Java classes, with
+ * or without their package, or of protocol names such as "roundrobin". The first one counts, and
+ * it is cooperative only if all are. KAFKA_ASSIGNORS: a name is unknown. */
+enum kafka_assignor kafka_assignor_named(const char *strategy);
+
+#endif

@@ -1,0 +1,213 @@
+/* The classic group protocol: in a rebalance all members join again, and one of them assigns.
+ *
+ *                 a member joins or leaves
+ *     Empty ---> Preparing <---------------- Stable
+ *                    |                          ^
+ *                    | all have joined,         | the leader of the group sends the assignment
+ *                    v or it took too long      |
+ *                Completing --------------------/
+ *
+ * A new member chooses its own id and joins with generation -1. */
+#include "nodes/kafka/coordinator/groups.h"
+
+/* ---- Rebalances ---------------------------------------------------------------------------- */
+
+void kafka_classic_rebalance(const struct kafka_context *x, struct kafka_group *g)
+{
+    const uint64_t now_ns = sim_monotonic_ns(x->env);
+    uint64_t longest_ns = 0;
+    for (uint32_t i = 0; i < g->count; i++) {
+        struct kafka_group_member *m = &g->members[i];
+        const uint64_t timeout_ns = m->subscription.rebalance_ms * SIM_MS;
+        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
+        if (m->waiting.number && m->waiting.message == KAFKA_SYNC_GROUP) {
+            kafka_group_refuse(x, m, KAFKA_REBALANCE_IN_PROGRESS);
+            m->heard_ns = now_ns;
+        }
+    }
+    if (g->state != KAFKA_GROUP_PREPARING) {
+        g->initial = g->state == KAFKA_GROUP_EMPTY;
+        g->since_ns = now_ns;
+        g->until_ns = now_ns + longest_ns;
+        g->state = KAFKA_GROUP_PREPARING;
+    }
+    if (g->initial) { /* Wait for other members, which are probably starting, too. */
+        const uint64_t delayed_ns = now_ns + kafka_ms(x->env, KAFKA_SET_GROUP_DELAY);
+        const uint64_t latest_ns = g->since_ns + longest_ns;
+        g->until_ns = delayed_ns < latest_ns ? delayed_ns : latest_ns;
+    }
+}
+
+static void answer_join(const struct kafka_context *x, const struct kafka_group *g,
+                        struct kafka_group_member *m)
+{
+    const uint32_t listed = m == g->members && g->state == KAFKA_GROUP_COMPLETING ? g->count : 0;
+    struct kafka_out out = kafka_message_new(x->env, 8 + listed * (8 + KAFKA_SUBSCRIPTION_BYTES));
+    kafka_put32(&out, g->generation);
+    kafka_put32(&out, listed > 0);
+    for (uint32_t i = 0; i < listed; i++) {
+        kafka_put64(&out, g->members[i].id);
+        kafka_put_subscription(&out, &g->members[i].subscription);
+    }
+    kafka_reply(x, &m->waiting, KAFKA_NONE, &out);
+    sim_release(x->env, out.bytes);
+    m->waiting.number = 0;
+    m->heard_ns = sim_monotonic_ns(x->env);
+}
+
+/* Begin a generation if all members have joined, or the time is up. */
+void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
+{
+    bool all = !g->initial;
+    for (uint32_t i = 0; all && i < g->count; i++) {
+        all = g->members[i].waiting.number != 0;
+    }
+    if (g->state != KAFKA_GROUP_PREPARING ||
+        !(all || kafka_coordinator_due(x->b, x->env, g->until_ns))) {
+        return;
+    }
+    for (uint32_t i = g->count; i-- > 0;) {
+        if (!g->members[i].waiting.number) {
+            kafka_group_remove(x, g, &g->members[i]);
+        }
+    }
+    kafka_group_next_generation(x, g);
+    for (uint32_t i = 0; i < g->count; i++) {
+        answer_join(x, g, &g->members[i]);
+    }
+}
+
+/* ---- Requests ------------------------------------------------------------------------------ */
+
+static int unknown_member(const struct kafka_group *g, uint64_t instance)
+{
+    return kafka_group_instance(g, instance) ? KAFKA_FENCED_INSTANCE_ID : KAFKA_UNKNOWN_MEMBER_ID;
+}
+
+/* A repeated JoinGroup needs no rebalance, and neither does a static member that has restarted
+ * (KIP-345). `m` is NULL for a new member id. */
+static bool keeps_generation(const struct kafka_group *g, const struct kafka_group_member *m,
+                             const struct kafka_subscription *s)
+{
+    if (!m) {
+        return g->state == KAFKA_GROUP_STABLE && kafka_group_instance(g, s->instance);
+    }
+    return s->generation == m->subscription.generation &&
+           memcmp(&s->owned, &m->subscription.owned, sizeof s->owned) == 0 &&
+           (g->state == KAFKA_GROUP_COMPLETING ||
+            (g->state == KAFKA_GROUP_STABLE && m != g->members));
+}
+
+int kafka_classic_join(const struct kafka_context *x, struct kafka_group *g,
+                       struct kafka_call *call)
+{
+    const struct kafka_subscription s = kafka_take_subscription(&call->in);
+    struct kafka_group_member *m = kafka_group_member(g, call->keyed.id);
+    if (s.session_ms < sim_setting(x->env, KAFKA_SET_SESSION_MIN) ||
+        s.session_ms > sim_setting(x->env, KAFKA_SET_SESSION_MAX)) {
+        return KAFKA_INVALID_SESSION_TIMEOUT;
+    }
+    if (g->count > 0 && (g->reconciles || g->members->subscription.assignor != s.assignor)) {
+        return KAFKA_INCONSISTENT_GROUP_PROTOCOL;
+    }
+    if (!m && call->keyed.epoch >= 0) {
+        return unknown_member(g, s.instance);
+    }
+    const bool keeps = keeps_generation(g, m, &s);
+    m = m ? m : kafka_group_admit(x, g, call->keyed.id, &s);
+    if (!m) {
+        return KAFKA_COORDINATOR_NOT_AVAILABLE;
+    }
+    g->reconciles = false;
+    m->subscription = s;
+    m->waiting = call->caller;
+    if (keeps) {
+        answer_join(x, g, m);
+    } else {
+        kafka_classic_rebalance(x, g);
+    }
+    return KAFKA_NONE;
+}
+
+/* Check a request of a member, which also renews its session. */
+static int hear(const struct kafka_context *x, const struct kafka_group *g,
+                const struct kafka_call *call, uint64_t instance)
+{
+    struct kafka_group_member *m = kafka_group_member(g, call->keyed.id);
+    if (!m) {
+        return unknown_member(g, instance);
+    }
+    if (call->keyed.epoch != g->generation) {
+        return KAFKA_ILLEGAL_GENERATION;
+    }
+    m->heard_ns = sim_monotonic_ns(x->env);
+    return g->state == KAFKA_GROUP_PREPARING ? KAFKA_REBALANCE_IN_PROGRESS : KAFKA_NONE;
+}
+
+static void take_assignment(struct kafka_group *g, struct kafka_in *in)
+{
+    while (kafka_left(in) > 0 && !in->bad) {
+        struct kafka_group_member *m = kafka_group_member(g, kafka_take64(in));
+        const struct kafka_partitions assigned = kafka_take_partitions(in);
+        if (m) {
+            m->assigned = assigned;
+        }
+    }
+    g->state = KAFKA_GROUP_STABLE;
+}
+
+static void answer_sync(const struct kafka_context *x, struct kafka_group *g,
+                        struct kafka_group_member *m)
+{
+    uint8_t bytes[KAFKA_PARTITIONS_BYTES];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put_partitions(&out, &m->assigned);
+    if (kafka_group_save(x, g)) {
+        kafka_reply_committed(x, &m->waiting, &out);
+    } else {
+        kafka_reply(x, &m->waiting, KAFKA_COORDINATOR_NOT_AVAILABLE, NULL);
+    }
+    m->waiting.number = 0;
+    m->heard_ns = sim_monotonic_ns(x->env);
+}
+
+/* The leader of the group sends the assignment; the other members wait for it. */
+int kafka_classic_sync(const struct kafka_context *x, struct kafka_group *g,
+                       struct kafka_call *call)
+{
+    const int error = hear(x, g, call, 0);
+    if (error) {
+        return error;
+    }
+    kafka_group_member(g, call->keyed.id)->waiting = call->caller;
+    if (g->state == KAFKA_GROUP_COMPLETING && call->keyed.id == g->members->id) {
+        take_assignment(g, &call->in);
+    }
+    for (uint32_t i = 0; g->state == KAFKA_GROUP_STABLE && i < g->count; i++) {
+        if (g->members[i].waiting.number) {
+            answer_sync(x, g, &g->members[i]);
+        }
+    }
+    return KAFKA_NONE;
+}
+
+int kafka_classic_heartbeat(const struct kafka_context *x, struct kafka_group *g,
+                            struct kafka_call *call)
+{
+    const uint64_t instance = (uint64_t)kafka_take64(&call->in);
+    kafka_reply(x, &call->caller, hear(x, g, call, instance), NULL);
+    return KAFKA_NONE;
+}
+
+int kafka_classic_leave(const struct kafka_context *x, struct kafka_group *g,
+                        struct kafka_call *call)
+{
+    struct kafka_group_member *m = kafka_group_member(g, call->keyed.id);
+    if (!m) {
+        return KAFKA_UNKNOWN_MEMBER_ID;
+    }
+    kafka_group_remove(x, g, m);
+    kafka_classic_rebalance(x, g);
+    kafka_reply(x, &call->caller, KAFKA_NONE, NULL);
+    return KAFKA_NONE;
+}

@@ -1,0 +1,87 @@
+#include "nodes/kafka/coordinator/messages.h"
+
+struct kafka_out kafka_message_new(struct sim_env *env, uint32_t capacity)
+{
+    uint8_t *bytes = sim_alloc(env, capacity > 0 ? capacity : 1);
+    return (struct kafka_out){.bytes = bytes, .capacity = bytes ? capacity : 0, .full = !bytes};
+}
+
+struct kafka_out kafka_message_copy(struct sim_env *env, const uint8_t *bytes, uint32_t size_bytes)
+{
+    struct kafka_out out = kafka_message_new(env, size_bytes);
+    kafka_put_bytes(&out, bytes, size_bytes);
+    return out;
+}
+
+void kafka_put_keyed(struct kafka_out *out, const struct kafka_keyed *keyed)
+{
+    kafka_put32(out, keyed->number);
+    kafka_put64(out, (int64_t)keyed->key);
+    kafka_put32(out, keyed->hash);
+    kafka_put64(out, keyed->id);
+    kafka_put32(out, keyed->epoch);
+}
+
+struct kafka_keyed kafka_take_keyed(struct kafka_in *in)
+{
+    struct kafka_keyed keyed;
+    keyed.number = kafka_take32(in);
+    keyed.key = (uint64_t)kafka_take64(in);
+    keyed.hash = kafka_take32(in);
+    keyed.id = kafka_take64(in);
+    keyed.epoch = kafka_take32(in);
+    return keyed;
+}
+
+void kafka_put_partitions(struct kafka_out *out, const struct kafka_partitions *set)
+{
+    int32_t count = KAFKA_PARTITION_WORDS;
+    while (count > 0 && set->words[count - 1] == 0) {
+        count--;
+    }
+    kafka_put32(out, count);
+    for (int32_t i = 0; i < count; i++) {
+        kafka_put64(out, (int64_t)set->words[i]);
+    }
+}
+
+struct kafka_partitions kafka_take_partitions(struct kafka_in *in)
+{
+    struct kafka_partitions set = {{0}};
+    const uint32_t count = (uint32_t)kafka_take32(in);
+    in->bad = in->bad || count > KAFKA_PARTITION_WORDS;
+    for (uint32_t i = 0; i < count && !in->bad; i++) {
+        set.words[i] = (uint64_t)kafka_take64(in);
+    }
+    return set;
+}
+
+void kafka_put_subscription(struct kafka_out *out, const struct kafka_subscription *s)
+{
+    kafka_put32(out, (int32_t)s->session_ms);
+    kafka_put32(out, (int32_t)s->rebalance_ms);
+    kafka_put64(out, (int64_t)s->instance);
+    kafka_put32(out, (int32_t)s->assignor);
+    kafka_put32(out, (int32_t)s->first);
+    kafka_put32(out, (int32_t)s->count);
+    kafka_put32(out, s->generation);
+    kafka_put_partitions(out, &s->owned);
+}
+
+struct kafka_subscription kafka_take_subscription(struct kafka_in *in)
+{
+    struct kafka_subscription s;
+    s.session_ms = (uint32_t)kafka_take32(in);
+    s.rebalance_ms = (uint32_t)kafka_take32(in);
+    s.instance = (uint64_t)kafka_take64(in);
+    s.assignor = (uint32_t)kafka_take32(in);
+    s.first = (uint32_t)kafka_take32(in);
+    s.count = (uint32_t)kafka_take32(in);
+    s.generation = kafka_take32(in);
+    s.owned = kafka_take_partitions(in);
+    if (s.count > KAFKA_GROUP_PARTITIONS) {
+        in->bad = true;
+        s.count = 0;
+    }
+    return s;
+}
