@@ -7,10 +7,17 @@ nodes_args = ['-include', 'sim/base/banned.h']
 nodes_libraries = []
 
 subdir('kv') # What several kinds share.
+subdir('store')
 foreach folder : [
   'echo',
   'raft',
   'libraft',
+  'paxos',
+  'epaxos',
+  'chain',
+  'sequential',
+  'causal',
+  'clocks',
   'zookeeper',
   'kafka',
   'payments',

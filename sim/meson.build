@@ -42,6 +42,7 @@ sim_sources = files(
   'client/load.c',
   'client/request.c',
   'client/row.c',
+  'client/token.c',
   'client/types.c',
   'consistency/history.c',
   'consistency/linearizable/linearizable.c',

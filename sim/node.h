@@ -444,6 +444,7 @@ struct sim_node_kind {
     const struct sim_configuration *configuration;
     bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
     const struct sim_drawing *drawing; /* How the page draws it: sim/drawing.h. May be NULL. */
+    bool session_tokens; /* Its clients carry a token between servers (sim/client/token.h). */
 };
 
 #endif

@@ -97,7 +97,7 @@ static void attempt(struct sim_world *world, struct sim_env *env, struct call *c
     row->attempts++;
     sim_world_record(world, SIM_REC_ATTEMPT, env->id, server, row->operation.function, 0,
                      row->operation.sequence, row->attempts);
-    sim_request_encode(&row->operation, bytes);
+    (void)sim_request_encode(&row->operation, NULL, bytes);
     world->sending = SIM_NO_KEEP_ALIVE;
     sim_net_send(world, env->id, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes, 0);
     later(world, env, call, call->patience.timeout_ns);

@@ -43,6 +43,7 @@ struct sim_client {
     uint32_t step;       /* Scripted: place in the plan's script of its next operation. */
     uint64_t *positions; /* By key - 1: the offset of its next poll; NULL until it has polled. */
     uint32_t next_idle;  /* Node number, in the workload's list of idle sessions. */
+    struct sim_token *token; /* NULL unless its target has session tokens. */
 };
 
 struct sim_workload_state {
@@ -200,5 +201,12 @@ void sim_client_outage_failed(struct sim_world *world, uint32_t group);
 /* Progress is demanded, or the run is over. */
 void sim_client_outage_settle(struct sim_world *world);
 void sim_client_outage_finish(struct sim_world *world);
+
+/* ---- token.c ---- */
+
+/* An operation begins: note the client's wall clock in its token. */
+void sim_client_stamp(struct sim_world *world, uint32_t node);
+/* Replace the words of a token by `count` encoded ones. */
+void sim_token_decode(struct sim_token *token, const uint8_t *bytes, uint32_t count);
 
 #endif

@@ -113,6 +113,9 @@ static void begin(struct sim_world *world, uint32_t node, uint64_t due_ns,
     client->row = place;
     world->metrics.operations++;
     sim_client_service_asked(world, sim_row_asker(world, &world->history[place]), 1);
+    if (sim_client_kind(world, client)->session_tokens) {
+        sim_client_stamp(world, node);
+    }
     sim_client_attempt(world, node);
 }
 

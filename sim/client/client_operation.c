@@ -48,9 +48,9 @@ void sim_client_attempt(struct sim_world *world, uint32_t node)
     world->metrics.attempts++;
     sim_world_record(world, SIM_REC_ATTEMPT, node, server, row->operation.function, 0,
                      client->sequence, row->attempts);
-    uint8_t bytes[SIM_REQUEST_BYTES];
-    sim_request_encode(&row->operation, bytes);
-    sim_net_send(world, node, server, SIM_MESSAGE_REQUEST, bytes, sizeof bytes, 0);
+    uint8_t bytes[SIM_REQUEST_BYTES_MAX];
+    const uint32_t size_bytes = sim_request_encode(&row->operation, client->token, bytes);
+    sim_net_send(world, node, server, SIM_MESSAGE_REQUEST, bytes, size_bytes, 0);
     sim_client_later(world, node, workload->timeout_ns, SIM_CLIENT_TIMEOUT);
 }
 
@@ -229,6 +229,10 @@ void sim_clients_response(struct sim_world *world, uint32_t node, const struct s
         !sim_response_decode(&response, m->data, m->size_bytes) ||
         response.sequence != client->sequence) {
         return; /* Corrupt, or of a finished operation. */
+    }
+    if (client->token && response.token_count > 0) {
+        sim_token_decode(client->token, response.words + 8 * (size_t)response.count,
+                         response.token_count);
     }
     const uint64_t hint = response.count > 0 ? sim_get64(response.words) : SIM_NOBODY;
     /* Success counts for any attempt; a rejection counts only for its own. A second copy of one, or

@@ -1,22 +1,34 @@
 /* Requests and responses: compose the operations of a workload, and encode both messages.
  *
- *     request    | operation of SIM_OPERATION_BYTES                                | checksum 8 |
- *     response   | sequence 8 | answer 8 | words of 8, any number                    | checksum 8 |
+ *     request    | operation of SIM_OPERATION_BYTES | wall clock 8       | token | checksum 8 |
+ *     response   | sequence 8 | answer 4 | token's words 4 | words of 8 | token | checksum 8 |
+ *
+ * Wall clock and token are present only for kinds with session tokens (sim/client/token.h).
  */
 #include "sim/client/client_internal.h"
 
 /* ---- What travels ------------------------------------------------------------------------- */
 
-void sim_request_encode(const struct sim_operation *operation, uint8_t bytes[SIM_REQUEST_BYTES])
+uint32_t sim_request_encode(const struct sim_operation *operation, const struct sim_token *token,
+                            uint8_t *bytes)
 {
     sim_operation_encode(operation, bytes);
-    sim_put64(bytes + SIM_OPERATION_BYTES, sim_hash_bytes(bytes, SIM_OPERATION_BYTES));
+    uint32_t at = SIM_OPERATION_BYTES;
+    if (token) {
+        sim_put64(bytes + at, token->invoked_wall_ns);
+        at += 8;
+        for (uint32_t i = 0; i < token->count; i++, at += 8) {
+            sim_put64(bytes + at, token->words[i]);
+        }
+    }
+    sim_put64(bytes + at, sim_hash_bytes(bytes, at));
+    return at + 8;
 }
 
 bool sim_request_decode(struct sim_operation *operation, const uint8_t *bytes, uint32_t size_bytes)
 {
-    if (size_bytes != SIM_REQUEST_BYTES ||
-        sim_get64(bytes + SIM_OPERATION_BYTES) != sim_hash_bytes(bytes, SIM_OPERATION_BYTES)) {
+    if (size_bytes < SIM_REQUEST_BYTES || size_bytes > SIM_REQUEST_BYTES_MAX ||
+        sim_get64(bytes + size_bytes - 8) != sim_hash_bytes(bytes, size_bytes - 8)) {
         return false;
     }
     sim_operation_decode(operation, bytes);
@@ -24,14 +36,18 @@ bool sim_request_decode(struct sim_operation *operation, const uint8_t *bytes, u
 }
 
 void sim_response_encode(uint64_t sequence, enum sim_answer answer, const uint64_t *words,
-                         uint32_t count, uint8_t *bytes)
+                         uint32_t count, struct sim_words token, uint8_t *bytes)
 {
     sim_put64(bytes, sequence);
-    sim_put64(bytes + 8, answer);
+    sim_put32(bytes + 8, answer);
+    sim_put32(bytes + 12, token.count);
     for (uint32_t i = 0; i < count; i++) {
         sim_put64(bytes + 16 + 8 * (size_t)i, words[i]);
     }
-    const size_t hashed_bytes = SIM_RESPONSE_BYTES(count) - 8;
+    for (uint32_t i = 0; i < token.count; i++) {
+        sim_put64(bytes + 16 + 8 * ((size_t)count + i), token.words[i]);
+    }
+    const size_t hashed_bytes = SIM_RESPONSE_BYTES(count + token.count) - 8;
     sim_put64(bytes + hashed_bytes, sim_hash_bytes(bytes, hashed_bytes));
 }
 
@@ -41,13 +57,16 @@ bool sim_response_decode(struct sim_response *response, const uint8_t *bytes, ui
         sim_get64(bytes + size_bytes - 8) != sim_hash_bytes(bytes, size_bytes - 8)) {
         return false;
     }
+    const uint32_t count = (size_bytes - (uint32_t)SIM_RESPONSE_BYTES(0)) / 8;
+    const uint32_t token_count = sim_get32(bytes + 12);
     *response = (struct sim_response){
         .sequence = sim_get64(bytes),
-        .answer = sim_get64(bytes + 8),
-        .count = (size_bytes - (uint32_t)SIM_RESPONSE_BYTES(0)) / 8,
+        .answer = sim_get32(bytes + 8),
+        .count = count - token_count,
         .words = bytes + 16,
+        .token_count = token_count,
     };
-    return true;
+    return token_count <= count && token_count <= SIM_TOKEN_WORDS_MAX;
 }
 
 bool sim_response_fits(const struct sim_world *world, const struct sim_response *response,

@@ -331,17 +331,19 @@ void sim_reply_words(struct sim_env *env, uint32_t client, uint64_t sequence,
     struct sim_world *world = env->world;
     const uint32_t node = sim_session_node(client);
     const uint64_t session = sim_session_number(client);
+    const struct sim_words token = world->reply_token;
+    world->reply_token = (struct sim_words){0};
     if (node >= world->node_count || node == env->id || (node < world->server_count) == !session) {
         return; /* A corrupt request named a client that does not exist. */
     }
     assert(count <= (UINT32_MAX - SIM_RESPONSE_BYTES(0)) / 8);
     uint8_t few[SIM_RESPONSE_BYTES(8)];
-    const size_t size_bytes = SIM_RESPONSE_BYTES(count);
+    const size_t size_bytes = SIM_RESPONSE_BYTES(count + token.count);
     uint8_t *bytes = size_bytes <= sizeof few ? few : sim_world_alloc(world, size_bytes);
     if (!bytes) {
         return;
     }
-    sim_response_encode(session << 48 | sequence, answer, words, count, bytes);
+    sim_response_encode(session << 48 | sequence, answer, words, count, token, bytes);
     sim_net_send(world, env->id, node, SIM_MESSAGE_RESPONSE, bytes, (uint32_t)size_bytes, 0);
     if (bytes != few) {
         sim_arena_release(world->arena, bytes, size_bytes);

@@ -12,6 +12,7 @@
 #define SIM_WORLD_INTERNAL_H
 
 #include "sim/base/queue.h"
+#include "sim/client/token.h"
 #include "sim/world/world.h"
 
 /* Kinds of pending events; `target` is a node unless said otherwise. */
@@ -197,6 +198,11 @@ struct sim_stall {  /* guard.c */
     bool over; /* Time does not advance; `words` describe the loop. */
 };
 
+struct sim_words {
+    const uint64_t *words;
+    uint32_t count;
+};
+
 struct sim_world {
     struct sim_arena *arena;
     const struct sim_plan *plan;
@@ -259,6 +265,7 @@ struct sim_world {
     struct sim_bound_check *bounds; /* In the order of the plan's checks: check/bound.c. */
     uint32_t bound_count;
     struct sim_metrics metrics;
+    struct sim_words reply_token; /* From sim_reply_token() until the answer that follows. */
 };
 
 /* ---- world.c --------------------------------------------------------------------------- */
@@ -428,17 +435,21 @@ uint32_t sim_calls_cause(const struct sim_world *world, const struct sim_operati
 /* Requests and responses as bytes, with a checksum: corrupt messages are dropped, as in every
  * protocol that clients speak. False if malformed or corrupt. */
 #define SIM_REQUEST_BYTES (SIM_OPERATION_BYTES + 8)
-void sim_request_encode(const struct sim_operation *operation, uint8_t bytes[SIM_REQUEST_BYTES]);
+#define SIM_REQUEST_BYTES_MAX (SIM_REQUEST_BYTES + 8 + 8 * SIM_TOKEN_WORDS_MAX)
+/* Returns the size, which is SIM_REQUEST_BYTES if `token` is NULL. */
+uint32_t sim_request_encode(const struct sim_operation *operation, const struct sim_token *token,
+                            uint8_t *bytes);
 bool sim_request_decode(struct sim_operation *operation, const uint8_t *bytes, uint32_t size_bytes);
 struct sim_response {
     uint64_t sequence;
     uint64_t answer; /* enum sim_answer; not validated. */
     uint32_t count;
     const uint8_t *words; /* count of 8 bytes each; within the message. */
+    uint32_t token_count; /* Words of the session token, which follow them. */
 };
 #define SIM_RESPONSE_BYTES(count) (24 + 8 * (size_t)(count))
 void sim_response_encode(uint64_t sequence, enum sim_answer answer, const uint64_t *words,
-                         uint32_t count, uint8_t *bytes);
+                         uint32_t count, struct sim_words token, uint8_t *bytes);
 bool sim_response_decode(struct sim_response *response, const uint8_t *bytes, uint32_t size_bytes);
 /* Whether a successful response has the words that the row's operation requires. */
 bool sim_response_fits(const struct sim_world *world, const struct sim_response *response,

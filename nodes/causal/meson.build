@@ -1,0 +1,2 @@
+nodes_kinds += 'causal'
+nodes_sources += files('broadcast.c', 'causal.c')

@@ -1,0 +1,2 @@
+nodes_kinds += 'chain'
+nodes_sources += files('chain.c', 'master.c', 'updates.c')

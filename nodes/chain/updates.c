@@ -1,0 +1,152 @@
+/* Updates travel down the chain, and acknowledgements travel up. */
+#include "nodes/chain/chain.h"
+
+#define RESEND_UPDATES_MAX 512
+
+static struct sim_operation *update_at(const struct chain *c, uint64_t index)
+{
+    return (struct sim_operation *)(void *)c->log.bytes + index;
+}
+
+static void compose(struct chain *c, uint32_t kind, uint64_t position)
+{
+    store_begin(&c->paxos.store, kind);
+    store_put(&c->paxos.store, c->config.epoch);
+    store_put(&c->paxos.store, position);
+}
+
+static void compose_updates(struct chain *c, uint64_t begin, uint64_t end)
+{
+    compose(c, CHAIN_UPDATE, begin);
+    for (uint64_t i = begin; i < end; i++) {
+        store_put_operation(&c->paxos.store, update_at(c, i));
+    }
+}
+
+static void send_down(struct chain *c, uint64_t begin, uint64_t end)
+{
+    if (c->successor != SIM_NOBODY) {
+        compose_updates(c, begin, end);
+        store_send(&c->paxos.store, c->successor);
+    }
+}
+
+static void send_up(struct chain *c, uint32_t kind, uint64_t position)
+{
+    if (c->predecessor != SIM_NOBODY) {
+        compose(c, kind, position);
+        store_send(&c->paxos.store, c->predecessor);
+    }
+}
+
+static void extend(struct chain *c, const struct sim_operation *operation)
+{
+    if (!store_reserve(&c->paxos.store, &c->log, c->length, sizeof *operation)) {
+        return;
+    }
+    *update_at(c, c->length++) = *operation;
+    if (operation->sequence == 0) {
+        c->marked_epoch = operation->key;
+        c->marked = c->length;
+    }
+}
+
+static void persist(struct chain *c, uint64_t begin)
+{
+    struct store *s = &c->paxos.store;
+    compose_updates(c, begin, c->length);
+    store_append(s);
+    compose(c, CHAIN_SYNCED, c->length);
+    store_send_durable(s, s->self);
+}
+
+void chain_append(struct chain *c, const struct sim_operation *operation)
+{
+    const uint64_t begin = c->length;
+    extend(c, operation);
+    persist(c, begin);
+}
+
+bool chain_is_marked_tail(const struct chain *c)
+{
+    return c->tail == c->paxos.store.self && c->marked_epoch == c->config.epoch &&
+           c->durable >= c->marked;
+}
+
+static void commit(struct chain *c, uint64_t end)
+{
+    struct store *s = &c->paxos.store;
+    if (end <= c->committed) {
+        return;
+    }
+    while (c->committed < end) {
+        const struct sim_operation *operation = update_at(c, c->committed++);
+        store_decided(s, 1, c->committed, store_digest(operation));
+        /* A new or restarted tail leaves old updates to their clients' retries. */
+        store_apply(s, operation,
+                    c->tail == s->self && c->committed > store_max(c->marked, c->replayed));
+    }
+    send_up(c, CHAIN_ACK, c->committed);
+}
+
+bool chain_commit_at_tail(struct chain *c)
+{
+    if (!chain_is_marked_tail(c) || sim_monotonic_ns(c->paxos.store.env) < c->serves_from_ns) {
+        return false;
+    }
+    commit(c, c->durable);
+    return true;
+}
+
+static void on_update(struct chain *c, struct store_packet *m, uint64_t index)
+{
+    const uint64_t begin = c->length;
+    if (index > c->length) {
+        send_up(c, CHAIN_MISSING, c->length);
+        return;
+    }
+    if (m->left == 0) {
+        send_up(c, CHAIN_ACK, c->committed);
+    }
+    for (; m->left > 0; index++) {
+        const struct sim_operation operation = store_take_operation(m);
+        if (index == c->length) {
+            extend(c, &operation);
+        }
+    }
+    if (c->length > begin) {
+        persist(c, begin);
+    }
+}
+
+void chain_updates_message(struct chain *c, struct store_packet *m)
+{
+    if (store_take(m) != c->config.epoch) {
+        return;
+    }
+    const uint64_t position = store_take(m);
+    if (m->kind == CHAIN_UPDATE) {
+        on_update(c, m, position);
+    } else if (m->kind == CHAIN_SYNCED) {
+        send_down(c, c->durable, position);
+        c->durable = position;
+        (void)chain_commit_at_tail(c);
+    } else if (m->kind == CHAIN_ACK) {
+        commit(c, store_min(position, c->durable));
+    } else if (m->kind == CHAIN_MISSING && position >= c->resent) {
+        c->resent = store_min(c->durable, position + RESEND_UPDATES_MAX);
+        send_down(c, position, c->resent);
+    }
+}
+
+void chain_updates_tick(struct chain *c)
+{
+    if (c->head == c->paxos.store.self && c->marked_epoch != c->config.epoch) {
+        chain_append(c, &(struct sim_operation){.key = c->config.epoch});
+    }
+    (void)chain_commit_at_tail(c);
+    c->resent = 0;
+    if (c->committed < c->durable) {
+        send_down(c, c->durable, c->durable); /* The successor answers what it has or lacks. */
+    }
+}

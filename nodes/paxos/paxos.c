@@ -1,0 +1,78 @@
+#include "nodes/paxos/paxos_internal.h"
+
+const char *const paxos_roles[] = {"none", "follower", "candidate", "leader", NULL};
+const char *const paxos_commands[] = {"campaign", NULL};
+
+void paxos_init(struct paxos *p, paxos_apply_fn apply)
+{
+    p->apply = apply;
+    p->phase1_quorum = store_majority(&p->store);
+    p->phase2_quorum = store_majority(&p->store);
+    p->leader = SIM_NOBODY;
+}
+
+void paxos_replay(void *state, struct store_packet *record)
+{
+    struct paxos *p = state;
+    if (!p->bugs[PAXOS_R54]) {
+        paxos_message(p, record);
+    }
+}
+
+void paxos_start(void *state)
+{
+    paxos_become(state, SIM_ROLE_FOLLOWER);
+}
+
+void paxos_message(void *state, struct store_packet *message)
+{
+    struct paxos *p = state;
+    switch (message->kind) {
+    case PAXOS_PREPARE:
+        paxos_on_prepare(p, message);
+        break;
+    case PAXOS_PROMISE:
+        paxos_on_promise(p, message);
+        break;
+    case PAXOS_ACCEPT:
+        paxos_on_accept(p, message);
+        break;
+    case PAXOS_ACCEPTED:
+        paxos_on_accepted(p, message);
+        break;
+    case PAXOS_REJECTED:
+        paxos_raise(p, store_take(message));
+        break;
+    case PAXOS_FORWARD:
+        if (p->role == SIM_ROLE_LEADER) {
+            const struct sim_operation operation = store_take_operation(message);
+            paxos_propose(p, &operation);
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+void paxos_other(void *state, const struct sim_event *event)
+{
+    struct paxos *p = state;
+    const uint32_t timer = event->kind == SIM_EVENT_TIMER ? event->timer : SIM_NOBODY;
+    if (timer == PAXOS_TIMER_ELECTION || event->kind == SIM_EVENT_COMMAND) {
+        paxos_campaign(p);
+    } else if (timer == PAXOS_TIMER_HEARTBEAT && p->role == SIM_ROLE_LEADER) {
+        paxos_heartbeat(p);
+    }
+}
+
+bool paxos_submit(struct paxos *p, const struct sim_operation *operation)
+{
+    if (p->role == SIM_ROLE_LEADER) {
+        paxos_propose(p, operation);
+    } else if (p->leader != SIM_NOBODY) {
+        store_begin(&p->store, PAXOS_FORWARD);
+        store_put_operation(&p->store, operation);
+        store_send(&p->store, p->leader);
+    }
+    return p->leader != SIM_NOBODY;
+}

@@ -1,0 +1,2 @@
+nodes_kinds += 'sequential'
+nodes_sources += files('sequential.c')

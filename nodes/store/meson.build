@@ -1,0 +1,1 @@
+nodes_sources += files('agreement.c', 'journal.c', 'replica.c', 'sessions.c', 'store.c')

@@ -1,0 +1,146 @@
+/* The frame of a replicated store: messages, a journal, and the rule that connects them.
+ *
+ * A packet is a list of 64-bit words with a checksum. A node composes one with store_begin() and
+ * store_put(), and then sends it, appends it to its journal, or both. store_send_durable() holds a
+ * packet until all earlier records of the journal are synced, so that a node never tells others
+ * what a crash could make it forget. After a restart the journal is replayed.
+ *
+ * Nodes are named by their place in the group. Corrupt messages and torn records are dropped;
+ * failed writes and syncs are repeated. The journal is never compacted, and it trusts synced
+ * records: a disk that lies, is corrupted or is wiped breaks the guarantees of these stores. */
+#ifndef NODES_STORE_STORE_H
+#define NODES_STORE_STORE_H
+
+#include "nodes/kv/kv.h"
+#include "sim/plan/configuration.h"
+
+#define STORE_NODES_MAX 12
+#define STORE_PEERS (SIM_NOBODY - 1) /* As a destination: all other members. */
+
+/* A packet that is being read. */
+struct store_packet {
+    uint32_t kind; /* Index into the kind's message_names. */
+    uint32_t from; /* Place of the sender; of a record, the node's own. */
+    const uint8_t *at;
+    uint32_t left; /* Words not read yet. */
+};
+
+/* A growing array in the node's memory. */
+struct store_array {
+    uint8_t *bytes;
+    size_t capacity_bytes;
+};
+
+struct store_held; /* journal.c */
+
+/* The first member of a node's state. */
+struct store {
+    struct sim_env *env; /* Of the current event. */
+    uint32_t self;
+    uint32_t size;
+    struct kv kv;
+    bool started; /* The journal has been replayed. Until then nothing is sent or appended. */
+    struct store_array packet; /* The one being composed. */
+    uint32_t packet_words;
+    struct store_held *first_held; /* Unsynced records and the messages behind them, in order. */
+    struct store_held *last_held;
+    uint64_t synced;   /* Number of durable records. */
+    uint64_t appended; /* Number of all records. */
+    bool syncing;
+    uint32_t retry_timer;
+};
+
+/* A kind's reactions; each gets the node's state. */
+struct store_handlers {
+    void (*init)(void *state); /* Before the replay; set the first timers in `start`. */
+    void (*replay)(void *state, struct store_packet *record);
+    void (*start)(void *state);
+    void (*message)(void *state, struct store_packet *message);
+    void (*other)(void *state, const struct sim_event *event); /* Timers, operations, commands. */
+};
+
+/* The body of a kind's `event`. */
+void store_event(void *state, struct sim_env *env, const struct sim_event *event,
+                 const struct store_handlers *handlers);
+
+void store_begin(struct store *s, uint32_t kind);
+void store_put(struct store *s, uint64_t word);
+void store_put_words(struct store *s, const uint64_t *words, uint32_t count);
+void store_put_operation(struct store *s, const struct sim_operation *operation);
+/* Compose a copy of the unread part of a packet. */
+void store_copy(struct store *s, struct store_packet packet);
+
+/* Send the composed packet to another member, or to STORE_PEERS. */
+void store_send(struct store *s, uint32_t to);
+/* The same once the journal is durable as it is now. `to` may also be the node itself. */
+void store_send_durable(struct store *s, uint32_t to);
+/* Append the composed packet to the journal. One sync covers all records that wait for it. */
+void store_append(struct store *s);
+
+/* Words beyond the end of a packet read as 0. */
+uint64_t store_take(struct store_packet *packet);
+void store_take_words(struct store_packet *packet, uint64_t *words, uint32_t count);
+struct sim_operation store_take_operation(struct store_packet *packet);
+
+/* Element `index`, zeroed at first; valid until the array grows. NULL if the world has no memory
+ * left, which ends the run. */
+SIM_NODISCARD void *store_reserve(struct store *s, struct store_array *array, uint64_t index,
+                                  size_t element_bytes);
+
+/* Apply the next operation of the agreed order to `kv`, and answer its client if `answers`. */
+void store_apply(struct store *s, const struct sim_operation *operation, bool answers);
+void store_answer_read(struct store *s, const struct sim_operation *operation);
+extern const struct sim_replica store_replica; /* Shows `kv`. */
+
+/* Refuses a group of more than STORE_NODES_MAX nodes. `store_configuration` does only this. */
+void store_review(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
+extern const struct sim_configuration store_configuration;
+/* Does a workload or script ask the group for this function? */
+bool store_is_asked(const struct sim_plan *plan, uint32_t group, uint32_t function);
+
+/* Equal operations have equal digests. */
+uint64_t store_digest(const struct sim_operation *operation);
+
+static inline uint32_t store_majority(const struct store *s)
+{
+    return s->size / 2 + 1;
+}
+
+/* The size of a set of places, which has a bit for each. */
+static inline uint32_t store_count(uint32_t places)
+{
+    return (uint32_t)__builtin_popcount(places);
+}
+
+static inline uint64_t store_max(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+static inline uint64_t store_min(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* A value of a setting that is a duration or a range of durations, drawn at random. */
+uint64_t store_duration_ns(struct store *s, uint32_t setting);
+
+/* Rows of a kind's settings. */
+#define STORE_DURATION(name_, ms, summary_)                                                        \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_DURATION, .standard = {(ms)*SIM_MS, (ms)*SIM_MS},       \
+        .minimum = SIM_MS, .maximum = 3600 * SIM_S, .summary = summary_                            \
+    }
+#define STORE_RANGE(name_, low_ms, high_ms, summary_)                                              \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_DURATION_RANGE,                                         \
+        .standard = {(low_ms)*SIM_MS, (high_ms)*SIM_MS}, .minimum = SIM_MS,                        \
+        .maximum = 3600 * SIM_S, .summary = summary_                                               \
+    }
+#define STORE_FLAG(name_, on, summary_)                                                            \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_BOOL, .standard = {on, on}, .maximum = 1,               \
+        .summary = summary_                                                                        \
+    }
+
+#endif
