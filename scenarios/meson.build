@@ -26,6 +26,7 @@ scenarios_sources = files(
   'format/properties.c',
   'format/load_operations.c',
   'format/load_matrix.c',
+  'format/load_systems.c',
   'format/load_over_seeds.c',
   'format/load_plugins.c',
   'format/load_script.c',
@@ -115,6 +116,9 @@ scenarios_sources += files(
   'lab/lab.c',
   'lab/lab_command.c',
   'lab/lab_report.c',
+  'lab/ladder.c',
+  'lab/pacelc.c',
+  'lab/table.c',
 )
 
 # A failing scenario made smaller.

@@ -97,6 +97,8 @@ if not get_option('core_only')
     'confirm': [declare_dependency(include_directories: root_inc)],
     'bounds': [declare_dependency(include_directories: root_inc)],
     'lab': [scenarios_dep],
+    'ladder': [declare_dependency(include_directories: root_inc)],
+    'ordering': [scenarios_dep],
     'merge': [declare_dependency(include_directories: root_inc)],
     'cli_page': [declare_dependency(include_directories: root_inc)],
     'cli_json': [declare_dependency(include_directories: root_inc)],

@@ -91,6 +91,10 @@ const struct command commands[] = {
      "Exit code 1 means that a cell misses `expect_over_seeds`. `expect` describes the scenario\n"
      "as it is written, so the report only counts the seeds of each cell that meet it.\n"
      "\n"
+     "The \"systems\" of a scenario are compared too; --vary system=A,B chooses some. Its "
+     "\"report\"\n"
+     "may ask for the consistency ladder or for PACELC classes; --measure overrides that.\n"
+     "\n"
      "Example:\n"
      "  fallacy lab scenarios/raft/leader_isolated_then_healed.json \\\n"
      "      --vary nodes[0].config.election_timeout=150ms..300ms,1s..2s\n",

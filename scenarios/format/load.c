@@ -113,6 +113,7 @@ static void load_root(struct load *l, const cJSON *tree)
     load_people(l, &root);
     load_sizes(l, &root);
     load_matrix(l, &root);
+    load_systems(l, &root);
     load_steps(l, &root);
     load_plugins(l, &root);
     load_topology(l, &root);

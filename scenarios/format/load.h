@@ -12,7 +12,7 @@
  *     load_action.c    what a fault does, by its rows     distribution.c  distributions
  *     load_cut.c       cut and changed links
  *     load_matrix.c    what a lab varies                  load_steps.c    a lesson
- *     load_plugins.c   shared libraries that it names
+ *     load_plugins.c   shared libraries that it names     load_systems.c  named variants
  *     load_product.c   settings of kinds that model a real product
  */
 #ifndef SCENARIOS_LOAD_H
@@ -67,6 +67,7 @@ enum load_object {
     LOAD_SWARM,
     LOAD_FATE,
     LOAD_LESSON_STEP,
+    LOAD_SYSTEM,
     LOAD_DISTRIBUTION,
     LOAD_LOGNORMAL,
     LOAD_PARETO,
@@ -296,6 +297,7 @@ bool load_feature(struct load *l, const struct json_at *at, const struct sim_sel
 /* ---- load_matrix.c ----------------------------------------------------------------------- */
 
 void load_matrix(struct load *l, const struct json_at *root);
+void load_systems(struct load *l, const struct json_at *root);
 void load_over_seeds(struct load *l,
                      const struct json_at *root); /* load_over_seeds.c; after checks. */
 

@@ -87,6 +87,9 @@ static const struct sim_knob scenario_keys[] = {
         "\"liveness\": {\"holds\": \">= 99%\"}. Judged by `sweep` and `lab`."),
     KEY("matrix", "matrix",
         "Settings to vary, each with its values: `fallacy lab` runs every combination."),
+    KEY("systems", "system+", "Named variants of the scenario: `fallacy lab` compares them all."),
+    KEY("system", "text", "The name of the variant to run."),
+    KEY("report", "text", "What `fallacy lab` prints: measures, ladder or pacelc."),
     END};
 
 static const struct sim_knob topology_keys[] = {
@@ -214,6 +217,12 @@ static const struct sim_knob lesson_step_keys[] = {
     KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
     END};
 
+static const struct sim_knob system_keys[] = {
+    NEED("name", "text", "Its name in tables, and for --set system=NAME."),
+    NEED("set", "pairs", "Paths and their values, as for --set."),
+    KEY("published", "text", "Its PACELC class in the literature, such as PA/EL."),
+    KEY("note", "text", "What it models, and why it behaves as it does."), END};
+
 static const struct sim_knob distribution_keys[] = {
     KEY("constant", "quantity", "Always this value."),
     KEY("uniform", "quantity_range", "All values of a range are equally likely: \"1ms..10ms\"."),
@@ -286,6 +295,7 @@ const struct load_object_info load_objects[LOAD_OBJECT_COUNT] = {
                    .one_of = LIST("drop", "delay", "duplicate", "corrupt", "deliver")},
     [LOAD_LESSON_STEP] = {"lesson_step", "One step of a lesson.", .keys = lesson_step_keys,
                           .one_of = LIST("predict", "run", "see", "change", "task")},
+    [LOAD_SYSTEM] = {"system", "A named variant of the scenario.", .keys = system_keys},
     [LOAD_DISTRIBUTION] = {"distribution", "One kind of distribution, and perhaps a cap.",
                            .keys = distribution_keys,
                            .one_of = LIST("constant", "uniform", "exponential", "lognormal",

@@ -177,23 +177,66 @@ static const char *apply(cJSON *tree, const struct set_path *path)
     }
 }
 
-void load_apply_sets(struct load *l, cJSON *tree)
+/* `origin` names the source of `set` in an error. */
+static void apply_set(struct load *l, cJSON *tree, const char *origin, const char *set)
+{
+    const struct set_path path = parse_path(set);
+    const char *problem = path.problem ? path.problem : apply(tree, &path);
+    if (!problem) {
+        return;
+    }
+    l->out_of_memory |= problem == no_memory;
+    char where[sizeof l->scenario->errors->path] = "$";
+    char message[sizeof l->scenario->errors->message];
+    if (!path.problem) {
+        format_path(&path, where, sizeof where);
+    }
+    snprintf(message, sizeof message, "%s %.100s: %s", origin, set, problem);
+    load_error_nowhere(l, where, message);
+}
+
+/* Apply the changes of the chosen system, from a copy, because they may change the tree anywhere.
+ */
+static void apply_system(struct load *l, cJSON *tree)
+{
+    const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(tree, "system"));
+    const cJSON *given = cJSON_GetObjectItemCaseSensitive(scenario_system(tree, name), "set");
+    if (!cJSON_IsObject(given)) {
+        return;
+    }
+    cJSON *pairs = cJSON_Duplicate(given, true);
+    l->out_of_memory |= !pairs;
+    for (const cJSON *pair = pairs ? pairs->child : NULL; pair; pair = pair->next) {
+        char *value = cJSON_PrintUnformatted(pair);
+        const size_t size = value ? strlen(pair->string) + strlen(value) + 2 : 0;
+        char *set = value ? malloc(size) : NULL;
+        l->out_of_memory |= !set;
+        if (set) {
+            snprintf(set, size, "%s=%s", pair->string, value);
+            apply_set(l, tree, "the system's", set);
+        }
+        free(set);
+        cJSON_free(value);
+    }
+    cJSON_Delete(pairs);
+}
+
+static void apply_sets(struct load *l, cJSON *tree, bool of_systems)
 {
     for (size_t i = 0; i < l->set_count; i++) {
-        const struct set_path path = parse_path(l->sets[i]);
-        const char *problem = path.problem ? path.problem : apply(tree, &path);
-        if (!problem) {
-            continue;
+        const char *key = l->sets[i] + strspn(l->sets[i], "$.[\"");
+        if ((strncmp(key, "system", strlen("system")) == 0) == of_systems) {
+            apply_set(l, tree, "--set", l->sets[i]);
         }
-        l->out_of_memory |= problem == no_memory;
-        char where[sizeof l->scenario->errors->path] = "$";
-        char message[sizeof l->scenario->errors->message];
-        if (!path.problem) {
-            format_path(&path, where, sizeof where);
-        }
-        snprintf(message, sizeof message, "--set %.100s: %s", l->sets[i], problem);
-        load_error_nowhere(l, where, message);
     }
+}
+
+/* The command line first chooses a system, and then overrides its values. */
+void load_apply_sets(struct load *l, cJSON *tree)
+{
+    apply_sets(l, tree, true);
+    apply_system(l, tree);
+    apply_sets(l, tree, false);
 }
 
 /* Is `inner` the path `outer` or below it? */

@@ -26,6 +26,9 @@ struct scenario_axis {
 #define SCENARIO_AXES_MAX 8
 #define SCENARIO_CELLS_MAX 1000 /* Of all combinations of values. */
 
+/* What a lab prints. */
+enum scenario_report { SCENARIO_MEASURES, SCENARIO_LADDER, SCENARIO_PACELC };
+
 struct scenario {
     char *file;         /* As given; "(recording)" for a text out of a recording. */
     char *text;         /* The JSON text, NUL-terminated, as it was read (before `--set`). */
@@ -40,6 +43,7 @@ struct scenario {
     struct sim_plan plan;
     struct scenario_axis *matrix; /* NULL: the scenario is no lab. */
     uint32_t axis_count;
+    uint32_t report;               /* enum scenario_report */
     struct over_seeds *over_seeds; /* Demands on many seeds together. */
     uint32_t over_seeds_count;
     struct scenario_error *errors;
@@ -62,6 +66,8 @@ SIM_NODISCARD enum sim_status scenario_parse(struct scenario *scenario, const ch
                                              const char *text, size_t size_bytes,
                                              const char *const *sets, size_t set_count);
 void scenario_release(struct scenario *scenario);
+/* The element of a tree's "systems" with this name; NULL if there is none, or `name` is NULL. */
+const struct cJSON *scenario_system(const struct cJSON *tree, const char *name);
 /* Free what an axis holds. */
 void scenario_axis_release(struct scenario_axis *axis);
 

@@ -1,10 +1,12 @@
 #include "scenarios/lab/lab.h"
 
+#include <cjson/cJSON.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "scenarios/commands/tally.h"
+#include "sim/consistency/models.h"
 
 /* ---- Axes ---------------------------------------------------------------------------------- */
 
@@ -56,6 +58,16 @@ const char *lab_value(const struct lab *lab, uint32_t cell, uint32_t axis)
     return lab->axes[axis].values[cell % lab->axes[axis].value_count];
 }
 
+const char *lab_system_text(const struct lab *lab, uint32_t cell, const char *key)
+{
+    const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(lab->tree, "system"));
+    for (uint32_t i = 0; i < lab->axis_count; i++) {
+        name = strcmp(lab->axes[i].path, "system") == 0 ? lab_value(lab, cell, i) : name;
+    }
+    return cJSON_GetStringValue(
+        cJSON_GetObjectItemCaseSensitive(scenario_system(lab->tree, name), key));
+}
+
 /* ---- Values -------------------------------------------------------------------------------- */
 
 static int64_t *place_of(const struct lab *lab, uint32_t cell, uint32_t measure, uint64_t seed)
@@ -79,6 +91,43 @@ size_t lab_values(const struct lab *lab, uint32_t cell, uint32_t measure, uint32
         }
     }
     return count;
+}
+
+static uint8_t *verdict_of(const struct lab *lab, uint32_t cell, size_t model, uint64_t seed)
+{
+    return &lab->verdicts[(cell * sim_model_count + model) * lab_seed_count(lab) + seed];
+}
+
+uint32_t lab_verdict(const struct lab *lab, uint32_t cell, uint32_t model, uint64_t seed)
+{
+    return *verdict_of(lab, cell, model, seed);
+}
+
+uint64_t lab_verdicts(const struct lab *lab, uint32_t cell, uint32_t model, uint32_t verdict)
+{
+    uint64_t count = 0;
+    for (uint64_t seed = 0; seed < lab_seed_count(lab); seed++) {
+        count += lab_verdict(lab, cell, model, seed) == verdict;
+    }
+    return count;
+}
+
+static void keep_verdicts(struct lab *lab, const struct sim_plan *plan,
+                          const struct sweep_outcome *outcome)
+{
+    uint64_t reads = 0;
+    for (size_t model = 0; model < sim_model_count; model++) {
+        const struct sim_plan_check *check =
+            sim_plan_check(plan, lab_judged_group(plan), sim_models[model].number);
+        const struct sweep_verdict *v = check ? &outcome->verdicts[check - plan->checks] : NULL;
+        if (v && v->verdict != SIM_NOBODY) {
+            lab->models |= UINT64_C(1) << model;
+            *verdict_of(lab, lab->cell, model, outcome->seed - lab->first_seed) =
+                (uint8_t)v->verdict;
+            reads = v->exercised > reads ? v->exercised : reads;
+        }
+    }
+    lab->cells[lab->cell].reads += reads;
 }
 
 /* ---- Running ------------------------------------------------------------------------------- */
@@ -105,6 +154,7 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
     if (outcome->impossible || outcome->signal) {
         return;
     }
+    keep_verdicts(lab, &run->scenario->plan, outcome);
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         *place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
     }
@@ -163,8 +213,16 @@ static char *unmet_demands(const struct scenario *scenario, struct tally *tally)
     return close_lines(stream, &lines);
 }
 
-/* Bounds are left out, because the table shows their measures. */
-static char *findings_of(const struct sim_plan *plan, const struct sweep_result *result)
+/* Bounds are left out, because the table shows their measures. The other reports measure how
+ * consistent a system is, so only a node that fails is a finding there. */
+static bool is_listed(const struct lab *lab, uint32_t check)
+{
+    return lab->report == SCENARIO_MEASURES ? !sim_check_is_bound(check)
+                                            : check == SIM_CHECK_CRASH_FREE;
+}
+
+static char *findings_of(const struct lab *lab, const struct sim_plan *plan,
+                         const struct sweep_result *result)
 {
     char *lines = NULL;
     size_t size = 0;
@@ -173,7 +231,7 @@ static char *findings_of(const struct sim_plan *plan, const struct sweep_result 
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sweep_outcome *first = NULL;
         size_t count = 0;
-        for (size_t k = 0; k < result->finding_count && !sim_check_is_bound(c->check); k++) {
+        for (size_t k = 0; k < result->finding_count && is_listed(lab, c->check); k++) {
             if (result->findings[k]->verdicts[i].finding && count++ == 0) {
                 first = result->findings[k];
             }
@@ -210,7 +268,7 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
     lab->interrupted |= result.interrupted;
     lab->cells[lab->cell].hash = result.hash;
     lab->cells[lab->cell].unmet = unmet_demands(scenario, result.over_seeds);
-    lab->cells[lab->cell].findings = findings_of(&scenario->plan, &result);
+    lab->cells[lab->cell].findings = findings_of(lab, &scenario->plan, &result);
     const bool failed = result.failed;
     sweep_result_release(&result);
     if (failed) {
@@ -251,7 +309,11 @@ static bool make_cells(struct lab *lab)
     const size_t runs = lab->cell_count * (size_t)lab_seed_count(lab);
     lab->cells = calloc(lab->cell_count, sizeof *lab->cells);
     lab->values = calloc(runs * lab->measure_count + 1, sizeof *lab->values);
-    bool good = lab->cells && lab->values;
+    lab->verdicts = calloc(runs, sim_model_count);
+    bool good = lab->cells && lab->values && lab->verdicts;
+    if (good) {
+        memset(lab->verdicts, SIM_UNKNOWN, runs * sim_model_count);
+    }
     for (size_t i = 0; good && i < runs * lab->measure_count; i++) {
         lab->values[i] = (int64_t)SIM_UNMEASURED;
     }
@@ -309,4 +371,5 @@ void lab_release(struct lab *lab)
     }
     free(lab->cells);
     free(lab->values);
+    free(lab->verdicts);
 }

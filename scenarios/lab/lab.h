@@ -3,6 +3,7 @@
 #ifndef SCENARIOS_LAB_H
 #define SCENARIOS_LAB_H
 
+#include "reports/sample.h"
 #include "scenarios/commands/options.h"
 #include "scenarios/commands/sweep.h"
 
@@ -13,12 +14,15 @@ struct lab_cell {
     uint64_t done;     /* Seeds that ran, */
     uint64_t met;      /* and those of them that met every expectation. */
     uint64_t hash;     /* Of the sweep. */
+    uint64_t reads;    /* That consistency models judged. */
     char *unmet;       /* Unmet demands on all seeds together, a line each; or NULL. */
     char *findings;    /* The same of checks with unexpected verdicts. */
 };
 
 struct lab {
     const char *file;
+    const struct cJSON *tree; /* Of the scenario, for its "systems"; may be NULL. */
+    uint32_t report;          /* enum scenario_report */
     const struct option_list *sets;
     const struct scenario_axis *axes;
     uint32_t axis_count;
@@ -33,7 +37,9 @@ struct lab {
     uint32_t cell_count;
     uint32_t units[LAB_MEASURES_MAX];                /* enum sim_unit */
     struct sim_measure_name names[LAB_MEASURES_MAX]; /* With their units. */
-    int64_t *values; /* By cell, measure and seed; see lab_values(). */
+    int64_t *values;   /* By cell, measure and seed; see lab_values(). */
+    uint8_t *verdicts; /* By cell, model and seed; see lab_verdict(). */
+    uint64_t models;   /* A bit for each of sim_models that some cell checks. */
     bool interrupted;
     /* Called after each seed; may be NULL. */
     void (*arrived)(struct lab *lab, uint32_t cell, const struct scenario *scenario,
@@ -65,6 +71,36 @@ const char *lab_value(const struct lab *lab, uint32_t cell, uint32_t axis);
  * With another cell as `base`: the differences to it, of seeds that both have. */
 size_t lab_values(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base,
                   int64_t *values);
+
+/* The statistics of those values. */
+struct sample lab_sample(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base);
+
+/* The group whose consistency a lab reports: the target of the first workload. */
+static inline uint32_t lab_judged_group(const struct sim_plan *plan)
+{
+    return plan->workload_count > 0 ? plan->workloads[0].target_group : 0;
+}
+
+/* The verdict of sim_models[model] in a seed, counted from 0; SIM_UNKNOWN if there is none. */
+uint32_t lab_verdict(const struct lab *lab, uint32_t cell, uint32_t model, uint64_t seed);
+/* The number of seeds with a verdict. */
+uint64_t lab_verdicts(const struct lab *lab, uint32_t cell, uint32_t model, uint32_t verdict);
+
+/* A text of the cell's element of "systems", such as its "note"; NULL if there is none. */
+const char *lab_system_text(const struct lab *lab, uint32_t cell, const char *key);
+
+/* The reports "ladder" and "pacelc": their text, and what they add to the object of a cell. */
+void ladder_text(const struct lab *lab, void *stream);
+void ladder_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
+void pacelc_text(const struct lab *lab, void *stream);
+void pacelc_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
+
+/* The measures that "pacelc" needs, in this order; the last row is zeroed. */
+struct pacelc_column {
+    const char *measure;
+    const char *head;
+};
+extern const struct pacelc_column pacelc_columns[];
 
 /* The text table, comma-separated values, or an object on stdout. */
 void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream);

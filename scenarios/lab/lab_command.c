@@ -1,4 +1,5 @@
 /* `fallacy lab`: settings compared over the same seeds. */
+#include <cjson/cJSON.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -58,8 +59,71 @@ static bool read_words(struct lab_words *words, struct lab *lab, int argc, char 
 
 /* ---- Axes and measures ----------------------------------------------------------------------- */
 
-/* The axes of --vary, and those of the scenario's matrix that --vary does not replace. `axes` has
- * room for all. */
+/* Those of --vary and of the matrix, the systems, and the faults of the report "pacelc". */
+#define AXES_MAX (2 * SCENARIO_AXES_MAX + 2)
+
+static bool is_varied(const struct scenario_axis *axes, uint32_t count, const char *path)
+{
+    bool varied = false;
+    for (uint32_t i = 0; i < count; i++) {
+        varied |= strcmp(axes[i].path, path) == 0;
+    }
+    return varied;
+}
+
+/* These four return false if there is no memory. */
+static bool begin_axis(struct scenario_axis *axis, const char *path, size_t value_count)
+{
+    axis->path = strdup(path);
+    axis->values = calloc(value_count, sizeof *axis->values);
+    return axis->path && axis->values;
+}
+
+static bool add_value(struct scenario_axis *axis, char *owned)
+{
+    axis->values[axis->value_count++] = owned;
+    return owned != NULL;
+}
+
+static bool add_matrix(const struct scenario *scenario, struct scenario_axis *axes, uint32_t *count)
+{
+    bool good = true;
+    for (uint32_t i = 0; good && i < scenario->axis_count; i++) {
+        const struct scenario_axis *given = &scenario->matrix[i];
+        if (!is_varied(axes, *count, given->path)) {
+            struct scenario_axis *axis = &axes[(*count)++];
+            good = begin_axis(axis, given->path, given->value_count);
+            for (uint32_t k = 0; good && k < given->value_count; k++) {
+                good = add_value(axis, strdup(given->values[k]));
+            }
+        }
+    }
+    return good;
+}
+
+static bool add_scenario_axes(const struct scenario *scenario, struct scenario_axis *axes,
+                              uint32_t *count)
+{
+    const cJSON *systems = cJSON_GetObjectItem(scenario->tree, "systems");
+    const cJSON *faults = cJSON_GetObjectItem(scenario->tree, "faults");
+    bool good = add_matrix(scenario, axes, count);
+    if (good && systems && systems->child && !cJSON_HasObjectItem(scenario->tree, "system") &&
+        !is_varied(axes, *count, "system")) {
+        struct scenario_axis *axis = &axes[(*count)++];
+        good = begin_axis(axis, "system", (size_t)cJSON_GetArraySize(systems));
+        for (const cJSON *system = systems->child; good && system; system = system->next) {
+            good = add_value(axis, strdup(cJSON_GetObjectItem(system, "name")->valuestring));
+        }
+    }
+    if (good && scenario->report == SCENARIO_PACELC) {
+        struct scenario_axis *axis = &axes[(*count)++];
+        good = begin_axis(axis, "faults", 2) && add_value(axis, cJSON_PrintUnformatted(faults)) &&
+               add_value(axis, strdup("[]"));
+    }
+    return good;
+}
+
+/* The axes of --vary, and those of the scenario that --vary does not replace. */
 static bool choose_axes(const struct lab_words *words, const struct scenario *scenario,
                         struct scenario_axis *axes, uint32_t *count)
 {
@@ -73,15 +137,9 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
             return false;
         }
     }
-    const uint32_t own = *count;
-    for (uint32_t i = 0; i < scenario->axis_count; i++) {
-        bool given = false;
-        for (uint32_t k = 0; k < own; k++) {
-            given |= strcmp(axes[k].path, scenario->matrix[i].path) == 0;
-        }
-        if (!given && *count < SCENARIO_AXES_MAX) {
-            axes[(*count)++] = scenario->matrix[i]; /* Borrowed. */
-        }
+    if (!add_scenario_axes(scenario, axes, count)) {
+        fprintf(stderr, "fallacy: out of memory\n");
+        return false;
     }
     for (uint32_t i = 0; i < *count; i++) {
         cells *= axes[i].value_count;
@@ -104,6 +162,12 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
 static void choose_measures(const struct lab_words *words, const struct sim_plan *plan,
                             struct lab *lab, struct sim_check_name *names)
 {
+    if (lab->report == SCENARIO_PACELC) {
+        for (const struct pacelc_column *c = pacelc_columns; c->measure; c++) {
+            lab->measures[lab->measure_count++] = c->measure;
+        }
+        return;
+    }
     for (size_t i = 0; i < words->measures.count; i++) {
         lab->measures[lab->measure_count++] = words->measures.items[i];
     }
@@ -221,7 +285,7 @@ static int report(const struct lab_words *words, const struct lab *lab, uint64_t
 
 static int run_lab(const struct lab_words *words, struct lab *lab, const struct scenario *scenario)
 {
-    struct scenario_axis axes[SCENARIO_AXES_MAX] = {{.path = NULL}};
+    struct scenario_axis axes[AXES_MAX] = {{.path = NULL}};
     struct sim_check_name names[LAB_MEASURES_MAX];
     struct lab_view view = {.begin_ns = runner_wall_ns(),
                             .plan = &scenario->plan,
@@ -236,6 +300,8 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
     if (!view.numbers || !view.values) {
         fprintf(stderr, "fallacy: out of memory\n");
     } else if (choose_axes(words, scenario, axes, &lab->axis_count)) {
+        lab->tree = scenario->tree;
+        lab->report = words->measures.count > 0 ? SCENARIO_MEASURES : scenario->report;
         choose_measures(words, &scenario->plan, lab, names);
         lab->file = words->file;
         lab->sets = &words->sets;
@@ -255,7 +321,7 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
     free(view.numbers);
     free(view.values);
     recorder_discard(&view.recorder); /* No effect if it was closed. */
-    for (size_t i = 0; i < words->varied.count && i < SCENARIO_AXES_MAX; i++) {
+    for (size_t i = 0; i < AXES_MAX; i++) {
         scenario_axis_release(&axes[i]);
     }
     return code;

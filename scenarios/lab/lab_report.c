@@ -1,6 +1,6 @@
 /* The results of a lab: a table of medians with their intervals, and one of the differences to the
  * first cell, seed by seed. */
-#include "scenarios/lab/lab.h"
+#include "scenarios/lab/table.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,10 +9,7 @@
 #include "reports/sample.h"
 #include "scenarios/commands/result_json.h"
 
-#define TEXT_MAX 80
-
-/* The values of a measure in a cell, or their differences to those of the first one. */
-static struct sample sample(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base)
+struct sample lab_sample(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base)
 {
     int64_t *values = calloc(lab_seed_count(lab), sizeof *values);
     struct sample s = {0};
@@ -72,87 +69,24 @@ static void format_sample(uint32_t unit, const struct sample *s, bool sign, char
                    (double)s->low / scale.one, n, (double)s->high / scale.one);
 }
 
-/* The last word of a path, unless another axis has it, too. */
-static const char *short_name(const struct lab *lab, uint32_t axis)
-{
-    const char *path = lab->axes[axis].path;
-    const char *dot = strrchr(path, '.');
-    const char *name = dot ? dot + 1 : path;
-    for (uint32_t i = 0; i < lab->axis_count; i++) {
-        const size_t length = strlen(lab->axes[i].path);
-        if (i != axis && length >= strlen(name) &&
-            strcmp(lab->axes[i].path + length - strlen(name), name) == 0) {
-            return path;
-        }
-    }
-    return name;
-}
-
-/* ---- A table -------------------------------------------------------------------------------- */
-
-struct table {
-    char (*texts)[TEXT_MAX]; /* Row by row; the first has the heads. */
-    uint32_t columns;
-    uint32_t rows;
-};
-
-static char *text_at(const struct table *t, uint32_t row, uint32_t column)
-{
-    return t->texts[row * (size_t)t->columns + column];
-}
-
-/* The columns of settings come first. */
-static bool table_init(struct table *t, const struct lab *lab, uint32_t more_columns)
-{
-    *t = (struct table){.columns = lab->axis_count + more_columns, .rows = lab->cell_count + 1};
-    t->texts = calloc((size_t)t->columns * t->rows, sizeof *t->texts);
-    for (uint32_t i = 0; t->texts && i < lab->axis_count; i++) {
-        (void)snprintf(text_at(t, 0, i), TEXT_MAX, "%s", short_name(lab, i));
-        for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
-            (void)snprintf(text_at(t, cell + 1, i), TEXT_MAX, "%s", lab_value(lab, cell, i));
-        }
-    }
-    return t->texts != NULL;
-}
-
-/* Rows without a text in the last column are left out. */
-static void table_print(const struct table *t, void *stream)
-{
-    for (uint32_t row = 0; row < t->rows; row++) {
-        if (!*text_at(t, row, t->columns - 1)) {
-            continue;
-        }
-        for (uint32_t column = 0; column < t->columns; column++) {
-            size_t width = 0;
-            for (uint32_t r = 0; r < t->rows; r++) {
-                const size_t length = strlen(text_at(t, r, column));
-                width = length > width ? length : width;
-            }
-            const bool last = column + 1 == t->columns;
-            fprintf(stream, "  %-*s", last ? 0 : (int)width, text_at(t, row, column));
-        }
-        fputs("\n", stream);
-    }
-}
-
 static void print_medians(const struct lab *lab, void *stream)
 {
     struct table t;
-    if (!table_init(&t, lab, lab->measure_count + 1)) {
+    if (!table_init(&t, lab, lab->axis_count, lab->measure_count + 1)) {
         return;
     }
-    (void)snprintf(text_at(&t, 0, lab->axis_count), TEXT_MAX, "met");
+    table_set(&t, 0, lab->axis_count, "met");
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
-        (void)snprintf(text_at(&t, cell + 1, lab->axis_count), TEXT_MAX, "%" PRIu64 "/%" PRIu64,
-                       lab->cells[cell].met, lab->cells[cell].done);
+        table_set(&t, cell + 1, lab->axis_count, "%" PRIu64 "/%" PRIu64, lab->cells[cell].met,
+                  lab->cells[cell].done);
     }
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         const uint32_t column = lab->axis_count + 1 + m;
-        (void)snprintf(text_at(&t, 0, column), TEXT_MAX, "%s", lab->measures[m]);
+        table_set(&t, 0, column, "%s", lab->measures[m]);
         for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
-            const struct sample s = sample(lab, cell, m, cell);
+            const struct sample s = lab_sample(lab, cell, m, cell);
             if (lab->cells[cell].done > 0) {
-                format_sample(lab->units[m], &s, false, text_at(&t, cell + 1, column),
+                format_sample(lab->units[m], &s, false, table_at(&t, cell + 1, column),
                               sizeof *t.texts);
             }
         }
@@ -165,18 +99,18 @@ static void print_medians(const struct lab *lab, void *stream)
 static void print_differences(const struct lab *lab, void *stream)
 {
     struct table t;
-    if (lab->cell_count < 2 || !table_init(&t, lab, lab->measure_count)) {
+    if (lab->cell_count < 2 || !table_init(&t, lab, lab->axis_count, lab->measure_count)) {
         return;
     }
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         const uint32_t column = lab->axis_count + m;
-        (void)snprintf(text_at(&t, 0, column), TEXT_MAX, "%s", lab->measures[m]);
+        table_set(&t, 0, column, "%s", lab->measures[m]);
         for (uint32_t cell = 1; cell < lab->cell_count && lab->cells[cell].done > 0; cell++) {
-            char *text = text_at(&t, cell + 1, column);
-            const struct sample s = sample(lab, cell, m, 0);
+            char *text = table_at(&t, cell + 1, column);
+            const struct sample s = lab_sample(lab, cell, m, 0);
             format_sample(lab->units[m], &s, true, text, sizeof *t.texts);
             const size_t length = strlen(text);
-            (void)snprintf(text + length, TEXT_MAX - length, "%s",
+            (void)snprintf(text + length, TABLE_TEXT_MAX - length, "%s",
                            sample_has_interval(&s) && (s.low > 0 || s.high < 0) ? " *" : "");
         }
     }
@@ -196,22 +130,36 @@ static void print_unmet(const struct lab *lab, void *stream)
         }
         fputs("\nWith", stream);
         for (uint32_t i = 0; i < lab->axis_count; i++) {
-            fprintf(stream, "%s %s=%s", i ? "," : "", short_name(lab, i), lab_value(lab, cell, i));
+            fprintf(stream, "%s %s=%s", i ? "," : "", table_axis_name(lab, i),
+                    lab_value(lab, cell, i));
         }
         fprintf(stream, "\n%s%s", c->findings ? c->findings : "", c->unmet ? c->unmet : "");
     }
 }
 
-void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
+static void measures_text(const struct lab *lab, void *stream)
 {
-    fprintf(stream,
-            "%s, seeds %" PRIu64 "..%" PRIu64
-            ": medians %s; `met`: seeds that met the scenario's `expect`\n\n",
-            lab->file, lab->first_seed, lab->last_seed,
+    fprintf(stream, "medians %s; `met`: seeds that met the scenario's `expect`\n\n",
             lab_seed_count(lab) >= SAMPLE_INTERVAL_MIN ? "and their 95 % intervals"
                                                        : "(95 % intervals need 6 seeds)");
     print_medians(lab, stream);
     print_differences(lab, stream);
+}
+
+static const struct {
+    void (*text)(const struct lab *lab, void *stream);
+    void (*json)(const struct lab *lab, uint32_t cell, cJSON *object); /* NULL: adds nothing. */
+} reports[] = {
+    [SCENARIO_MEASURES] = {measures_text},
+    [SCENARIO_LADDER] = {ladder_text, ladder_json},
+    [SCENARIO_PACELC] = {pacelc_text, pacelc_json},
+};
+
+void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
+{
+    fprintf(stream, "%s, seeds %" PRIu64 "..%" PRIu64 ": ", lab->file, lab->first_seed,
+            lab->last_seed);
+    reports[lab->report].text(lab, stream);
     print_unmet(lab, stream);
     fprintf(stream, "\n%s%" PRIu32 " cells, %" PRIu64 " runs in %.2f s\n",
             lab->interrupted ? "Stopped: " : "", lab->cell_count, lab->done, (double)wall_ns / 1e9);
@@ -251,8 +199,8 @@ void lab_report_csv(const struct lab *lab, void *stream)
     fputs("measure,seeds,median,low,high,mean,difference,difference_low,difference_high\n", stream);
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         for (uint32_t m = 0; m < lab->measure_count && lab->cells[cell].done > 0; m++) {
-            const struct sample s = sample(lab, cell, m, cell);
-            const struct sample d = cell ? sample(lab, cell, m, 0) : (struct sample){0};
+            const struct sample s = lab_sample(lab, cell, m, cell);
+            const struct sample d = cell ? lab_sample(lab, cell, m, 0) : (struct sample){0};
             for (uint32_t i = 0; i < lab->axis_count; i++) {
                 put_csv(lab_value(lab, cell, i), stream);
                 fputc(',', stream);
@@ -297,13 +245,16 @@ static cJSON *cell_json(const struct lab *lab, uint32_t cell)
     (void)cJSON_AddBoolToObject(object, "over_seeds_met", !lab->cells[cell].unmet);
     cJSON *measures = cJSON_AddObjectToObject(object, "measures");
     for (uint32_t m = 0; m < lab->measure_count; m++) {
-        const struct sample s = sample(lab, cell, m, cell);
+        const struct sample s = lab_sample(lab, cell, m, cell);
         cJSON *measure = cJSON_AddObjectToObject(measures, lab->names[m].text);
         add_sample(measure, &s);
         if (cell > 0) {
-            const struct sample d = sample(lab, cell, m, 0);
+            const struct sample d = lab_sample(lab, cell, m, 0);
             add_sample(cJSON_AddObjectToObject(measure, "difference"), &d);
         }
+    }
+    if (reports[lab->report].json) {
+        reports[lab->report].json(lab, cell, object);
     }
     return object;
 }

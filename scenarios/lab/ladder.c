@@ -1,0 +1,202 @@
+/* The consistency ladder: which models hold in each cell, and a counter-example for each that does
+ * not. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "scenarios/commands/result_json.h"
+#include "scenarios/commands/runner.h"
+#include "scenarios/lab/table.h"
+#include "sim/consistency/rows.h"
+
+#define EXAMPLE_SEEDS_MAX 10 /* So many violating seeds are searched for the smallest example. */
+
+/* ---- Verdicts ---- */
+
+/* A model is only said to hold if the same workload breaks it in another cell. */
+static const char *rung(const struct lab *lab, uint32_t cell, uint32_t model)
+{
+    if (lab_verdicts(lab, cell, model, SIM_VIOLATED) > 0) {
+        return "no";
+    }
+    if (lab_verdicts(lab, cell, model, SIM_UNKNOWN) > 0) {
+        return "unknown";
+    }
+    for (uint32_t other = 0; other < lab->cell_count; other++) {
+        if (lab_verdicts(lab, other, model, SIM_VIOLATED) > 0 &&
+            lab_verdicts(lab, cell, model, SIM_HOLDS) > 0) {
+            return "yes";
+        }
+    }
+    return "vacuous";
+}
+
+static bool is_checked(const struct lab *lab, uint32_t model)
+{
+    return lab->models >> model & 1;
+}
+
+static void print_verdicts(const struct lab *lab, void *stream)
+{
+    struct table t;
+    if (!table_init(&t, lab, lab->axis_count, (uint32_t)__builtin_popcountll(lab->models) + 1)) {
+        return;
+    }
+    table_set(&t, 0, t.columns - 1, "reads");
+    for (uint32_t cell = 0; cell < lab->cell_count && lab->cells[cell].done > 0; cell++) {
+        uint32_t column = lab->axis_count;
+        for (uint32_t model = 0; model < sim_model_count; model++) {
+            const uint64_t violated = lab_verdicts(lab, cell, model, SIM_VIOLATED);
+            if (is_checked(lab, model)) {
+                table_set(&t, 0, column, "%s", sim_model_name(&sim_models[model]));
+                table_set(&t, cell + 1, column++, violated ? "%s (%" PRIu64 ")" : "%s",
+                          rung(lab, cell, model), violated);
+            }
+        }
+        table_set(&t, cell + 1, column, "%" PRIu64, lab->cells[cell].reads);
+    }
+    table_print(&t, stream);
+    free(t.texts);
+}
+
+/* ---- Counter-examples ---- */
+
+struct example {
+    uint32_t seeds; /* That were searched. */
+    uint64_t seed;
+    uint32_t size; /* In operations; 0: none was found. */
+    char text[SIM_DETAIL_MAX];
+};
+
+static const char *client_name(const void *plan, uint32_t client)
+{
+    return ((const struct sim_plan *)plan)->nodes[client].name;
+}
+
+/* Keep the witness of a run if it is the smallest so far. */
+static void consider(const struct sim_world *world, uint32_t model, struct example *example)
+{
+    static const struct sim_budget budget = {.steps = 10000000, .memory_bytes = (size_t)256 << 20};
+    const struct sim_plan *plan = sim_world_plan(world);
+    size_t count;
+    const struct sim_history_row *all = sim_world_history(world, &count);
+    struct sim_history_row *own = calloc(count + 1, sizeof *own);
+    struct sim_rows rows = {.rows = own, .name = client_name, .context = plan};
+    for (size_t i = 0; own && i < count; i++) {
+        if (all[i].group == lab_judged_group(plan) &&
+            sim_session_number(all[i].operation.client) == 0) {
+            own[rows.count++] = all[i];
+        }
+    }
+    struct sim_rows_result result;
+    sim_check_rows(&sim_models[model], &rows, &budget, &result);
+    example->seeds++;
+    if (result.verdict == SIM_VIOLATED &&
+        (example->size == 0 || result.witness_count < example->size)) {
+        example->seed = sim_world_seed(world);
+        example->size = result.witness_count;
+        memcpy(example->text, result.detail, sizeof example->text);
+    }
+    sim_rows_result_release(&result);
+    free(own);
+}
+
+static void search_seed(const struct lab *lab, uint32_t cell, uint64_t seed, struct runner *runner,
+                        const struct sim_plan *plan, struct example *examples)
+{
+    struct sim_world *world = NULL;
+    uint64_t wall_ns;
+    for (uint32_t model = 0; model < sim_model_count; model++) {
+        if (lab_verdict(lab, cell, model, seed) != SIM_VIOLATED ||
+            examples[model].seeds == EXAMPLE_SEEDS_MAX) {
+            continue;
+        }
+        if (!world && runner_run(runner, plan, lab->first_seed + seed, NULL, &world, &wall_ns) !=
+                          RUNNER_DONE) {
+            return;
+        }
+        consider(world, model, &examples[model]);
+    }
+}
+
+/* Run violating seeds again. Returns an example for each model, to be freed; NULL: no memory. */
+static struct example *find_examples(const struct lab *lab, uint32_t cell)
+{
+    struct example *examples = calloc(sim_model_count, sizeof *examples);
+    struct scenario scenario;
+    struct runner runner = {0};
+    if (scenario_load(&scenario, lab->file, lab->cells[cell].sets,
+                      lab->sets->count + lab->axis_count) == SIM_OK &&
+        examples && runner_init(&runner, &scenario.plan)) {
+        for (uint64_t seed = 0; seed < lab_seed_count(lab) && !lab->interrupted; seed++) {
+            search_seed(lab, cell, seed, &runner, &scenario.plan, examples);
+        }
+    }
+    runner_release(&runner);
+    scenario_release(&scenario);
+    return examples;
+}
+
+static void print_example(uint32_t model, const struct example *example, void *stream)
+{
+    fprintf(stream, "  not %s: seed %" PRIu64 ", %" PRIu32 " operations\n",
+            sim_model_name(&sim_models[model]), example->seed, example->size);
+    for (const char *at = example->text; *at; at += strspn(at, "; ")) {
+        const size_t length = strcspn(at, ";");
+        fprintf(stream, "      %.*s\n", (int)length, at);
+        at += length;
+    }
+}
+
+static void print_examples(const struct lab *lab, uint32_t cell, void *stream)
+{
+    struct example *examples = find_examples(lab, cell);
+    const char *note = lab_system_text(lab, cell, "note");
+    fprintf(stream, "\nfallacy run %s", lab->file);
+    for (const char **set = lab->cells[cell].sets; *set; set++) {
+        fprintf(stream, " --set '%s'", *set);
+    }
+    fprintf(stream, " --seed N\n%s%s%s", note ? "  " : "", note ? note : "", note ? "\n" : "");
+    for (uint32_t model = 0; examples && model < sim_model_count; model++) {
+        if (examples[model].size > 0) {
+            print_example(model, &examples[model], stream);
+        }
+    }
+    free(examples);
+}
+
+/* ---- Reports ---- */
+
+void ladder_text(const struct lab *lab, void *stream)
+{
+    fputs("the smallest counter-example found for each \"no\", then the ladder\n", stream);
+    for (uint32_t cell = 0; cell < lab->cell_count && lab->cells[cell].done > 0; cell++) {
+        print_examples(lab, cell, stream);
+    }
+    fputs("\n", stream);
+    print_verdicts(lab, stream);
+    fputs(
+        "\nno (N): violated in N seeds. yes: none of the judged reads violates it, while the same\n"
+        "workload violates it in another row. vacuous: no row violates it, or nothing was read.\n",
+        stream);
+}
+
+void ladder_json(const struct lab *lab, uint32_t cell, cJSON *object)
+{
+    struct example *examples = find_examples(lab, cell);
+    cJSON *models = cJSON_AddObjectToObject(object, "ladder");
+    for (uint32_t model = 0; examples && model < sim_model_count; model++) {
+        if (!is_checked(lab, model)) {
+            continue;
+        }
+        cJSON *entry = cJSON_AddObjectToObject(models, sim_model_name(&sim_models[model]));
+        (void)cJSON_AddStringToObject(entry, "holds", rung(lab, cell, model));
+        result_json_u64(entry, "violated_seeds", lab_verdicts(lab, cell, model, SIM_VIOLATED));
+        if (examples[model].size > 0) {
+            result_json_u64(entry, "seed", examples[model].seed);
+            result_json_u64(entry, "operations", examples[model].size);
+            (void)cJSON_AddStringToObject(entry, "example", examples[model].text);
+        }
+    }
+    free(examples);
+}

@@ -1,0 +1,141 @@
+/* The measured PACELC class (Abadi 2012) of each system. The lab's last axis runs a system twice:
+ * an even cell has the scenario's faults, and the next one has none. */
+#include <cjson/cJSON.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "scenarios/lab/table.h"
+#include "sim/consistency/models.h"
+
+#define AVAILABLE_PPM 990000
+
+enum {
+    MINORITY_READS,
+    MINORITY_WRITES,
+    MAJORITY_READS,
+    MAJORITY_WRITES,
+    LOST,
+    READ,
+    WRITE,
+    MESSAGES,
+    COUNT
+};
+
+const struct pacelc_column pacelc_columns[COUNT + 1] = {
+    {"workload:minority_side.read_success", "P: minority r"},
+    {"workload:minority_side.write_success", "w"},
+    {"workload:majority_side.read_success", "majority r"},
+    {"workload:majority_side.write_success", "w"},
+    {"acked_lost", "lost"},
+    {"read_latency_mean", "E: read"},
+    {"write_latency_mean", "write"},
+    {"messages_per_operation", "messages"},
+};
+
+static uint64_t median(const struct lab *lab, uint32_t cell, uint32_t measure)
+{
+    cell += measure >= READ;
+    const struct sample s = lab_sample(lab, cell, measure, cell);
+    return s.count > 0 ? (uint64_t)s.median : SIM_UNMEASURED;
+}
+
+static uint64_t linearizable(const struct lab *lab, uint32_t cell, uint32_t verdict)
+{
+    return lab_verdicts(lab, cell, (uint32_t)(sim_model_find("linearizable") - sim_models),
+                        verdict);
+}
+
+static const char *letter(const struct lab *lab, uint32_t cell, const char *inconsistent)
+{
+    if (linearizable(lab, cell, SIM_VIOLATED) > 0 || lab_sample(lab, cell, LOST, cell).mean > 0) {
+        return inconsistent;
+    }
+    return linearizable(lab, cell, SIM_HOLDS) == lab_seed_count(lab) ? "C" : "?";
+}
+
+struct class
+{
+    char text[8];
+};
+
+static struct class classify(const struct lab *lab, uint32_t cell)
+{
+    bool available = true;
+    for (uint32_t m = MINORITY_READS; m <= MAJORITY_WRITES; m++) {
+        available &= median(lab, cell, m) >= AVAILABLE_PPM;
+    }
+    struct class class;
+    (void)snprintf(class.text, sizeof class.text, "P%s/E%s",
+                   letter(lab, cell, available ? "A" : "A*"), letter(lab, cell + 1, "L"));
+    return class;
+}
+
+static void print_classes(const struct lab *lab, void *stream)
+{
+    const uint32_t axes = lab->axis_count - 1;
+    struct table t;
+    if (!table_init(&t, lab, axes, 2 + COUNT)) {
+        return;
+    }
+    table_set(&t, 0, axes, "published");
+    table_set(&t, 0, axes + 1, "measured");
+    for (uint32_t cell = 0; cell < lab->cell_count && lab->cells[cell + 1].done > 0; cell += 2) {
+        const char *published = lab_system_text(lab, cell, "published");
+        table_set(&t, cell + 1, axes, "%s", published ? published : "-");
+        table_set(&t, cell + 1, axes + 1, "%s", classify(lab, cell).text);
+        for (uint32_t m = 0; m < COUNT; m++) {
+            char text[32];
+            table_set(&t, 0, axes + 2 + m, "%s", pacelc_columns[m].head);
+            table_set(&t, cell + 1, axes + 2 + m, "%s",
+                      sim_measure_text(median(lab, cell, m), lab->units[m], text));
+        }
+    }
+    table_print(&t, stream);
+    free(t.texts);
+}
+
+static void explain(const struct lab *lab, uint32_t cell, void *stream)
+{
+    const char *published = lab_system_text(lab, cell, "published");
+    const char *note = lab_system_text(lab, cell, "note");
+    const struct class class = classify(lab, cell);
+    fputs("\n", stream);
+    for (uint32_t i = 0; i + 1 < lab->axis_count; i++) {
+        fprintf(stream, "%s: ", lab_value(lab, cell, i));
+    }
+    fputs(class.text, stream);
+    if (published && strcmp(published, class.text) != 0) {
+        fprintf(stream, " DIFFERS from the published %s", published);
+    }
+    fprintf(stream,
+            "; not linearizable in %" PRIu64 " seeds with the partition and %" PRIu64 " without\n",
+            linearizable(lab, cell, SIM_VIOLATED), linearizable(lab, cell + 1, SIM_VIOLATED));
+    if (note) {
+        fprintf(stream, "  %s\n", note);
+    }
+}
+
+void pacelc_text(const struct lab *lab, void *stream)
+{
+    fputs("each system with the partition (P) and without (E); medians\n\n", stream);
+    print_classes(lab, stream);
+    fputs("\nC: every run is linearizable and loses no acknowledged write. Otherwise P is A and E "
+          "is L.\n"
+          "A*: neither consistent nor available, since on one side more than 1 % of the reads (r) "
+          "or\n"
+          "writes (w) failed. ?: some runs have no verdict.\n",
+          stream);
+    for (uint32_t cell = 0; cell < lab->cell_count && lab->cells[cell + 1].done > 0; cell += 2) {
+        explain(lab, cell, stream);
+    }
+}
+
+void pacelc_json(const struct lab *lab, uint32_t cell, cJSON *object)
+{
+    const char *published = lab_system_text(lab, cell, "published");
+    (void)cJSON_AddStringToObject(object, "pacelc", classify(lab, cell - cell % 2).text);
+    if (published) {
+        (void)cJSON_AddStringToObject(object, "published", published);
+    }
+}
