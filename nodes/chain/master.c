@@ -8,8 +8,9 @@ enum {
     RENEW,   /* key: the tail's place; value: its monotonic clock when it asked */
 };
 
-#define DRIFT_DIVISOR 10 /* Leases are safe while the rates of clocks differ by at most a tenth.   \
-                          */
+#define DRIFT_DIVISOR                                                                              \
+    10 /* Leases are safe while the rates of clocks differ by at most a tenth.                     \
+        */
 
 static uint32_t members_of(uint64_t order)
 {
