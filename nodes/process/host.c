@@ -262,6 +262,11 @@ void process_stop(struct process *process)
 
 /* ---- Output ------------------------------------------------------------------------------- */
 
+static bool floods_log(const struct process *p)
+{
+    return lseek(p->log, 0, SEEK_END) - p->logged > (off_t)OUTPUT_MAX;
+}
+
 /* Read all that it has written. False: too much. */
 static bool take_output(struct process *p)
 {
@@ -282,7 +287,7 @@ static bool take_output(struct process *p)
         }
         const ssize_t count = read(p->output, p->text + p->end, p->capacity - p->end - 1);
         if (count <= 0) {
-            return lseek(p->log, 0, SEEK_END) - p->logged <= (off_t)OUTPUT_MAX;
+            return true;
         }
         p->end += (size_t)count;
     }
@@ -307,7 +312,7 @@ const char *process_log_line(struct process *process)
 {
     char *line = process->log_line;
     const ssize_t length = pread(process->log, line, sizeof process->log_line - 1, process->logged);
-    if (length <= 0) {
+    if (length <= 0 || floods_log(process)) {
         return NULL;
     }
     const char *end = memchr(line, '\n', (size_t)length);
@@ -445,6 +450,9 @@ static bool settle(struct process *p)
             if (p->end - p->begin == before) {
                 break; /* Else it may have been blocked by a full pipe. */
             }
+        }
+        if (floods_log(p)) {
+            return fail(p, "writes without end");
         }
         if (machine_ns() - begin > PATIENCE_NS) {
             return fail(p, "computed for %d s without waiting for anything",
