@@ -113,6 +113,7 @@ scenarios_sources += files(
 
 # Settings compared.
 scenarios_sources += files(
+  'lab/example.c',
   'lab/lab.c',
   'lab/lab_command.c',
   'lab/lab_report.c',

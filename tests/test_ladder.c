@@ -38,15 +38,15 @@ static const struct {
     int seeds;
 } bugs[] = {
     {"R52_accepted_value_ignored", "agreement", "bugs/R52_accepted_value_ignored",
-     "bugs/swarm_paxos", 5},
+     "bugs/swarm_paxos", 3},
     {"R52_promise_not_persisted", "agreement", "bugs/R52_promise_not_persisted", "bugs/swarm_paxos",
-     60},
+     3},
     {"R53_one_ballot_variable", "agreement", "bugs/R53_one_ballot_variable",
      "bugs/swarm_epaxos_recovery", 10},
     {"R54_recovery_without_disk", "agreement", "bugs/R54_recovery_without_disk", "bugs/swarm_paxos",
-     5},
+     3},
     {"R55_quorums_do_not_intersect", "agreement", "bugs/R55_quorums_do_not_intersect",
-     "bugs/swarm_paxos", 5},
+     "bugs/swarm_paxos", 3},
     {"tail_reads_without_lease", "linearizable", "consistency/removed_tail_reads_the_past",
      "bugs/swarm_chain_partitions", 10},
 };
@@ -95,7 +95,7 @@ Test(ladder, the_checks_of_clocks_accept_and_reject)
                    " --set expect.hybrid_order=violated --set expect.wall_clock_order=holds");
     EXPECT_EXIT(0,
                 "run scenarios/clocks/naive_hybrid_clock_runs_away.json --set 'nodes[0].bugs=[]' "
-                "--set expect.hybrid_bounds=holds --set expect.hybrid_lead_max=0s");
+                "--set expect.hybrid_bounds=holds --set expect.hybrid_lead_max=0s..0s");
     EXPECT_EXIT(1,
                 "run scenarios/clocks/awaited_offsets_follow_causes.json --set "
                 "'nodes[0].config.partitions=2'",
@@ -118,7 +118,7 @@ Test(ladder, separates_the_stores_and_shows_counter_examples)
     squeeze_output();
     EXPECT_SAYS(" epaxos yes yes yes yes yes yes yes yes ");
     EXPECT_SAYS(" sequential no (2) yes yes yes yes yes yes yes ");
-    EXPECT_SAYS(" causal no (2) no (2) yes yes ");
+    EXPECT_SAYS(" causal_sticky no (2) no (2) yes yes ");
 }
 
 Test(ladder, a_model_that_no_store_violates_is_vacuous)

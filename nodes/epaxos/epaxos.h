@@ -70,6 +70,7 @@ struct epaxos_visit {
     struct epaxos_instance *below; /* On the stack. */
     uint32_t owner;                /* The last dependency looked at. */
     uint64_t number;
+    const struct epaxos_instance *blocker; /* At which the last search ended. */
 };
 
 struct epaxos_instance {

@@ -51,10 +51,17 @@ static void execute_component(struct epaxos *e, struct epaxos_instance **top,
     }
 }
 
-/* The search ends at an instance with an uncommitted dependency, and at one that an earlier search
- * of this pass (with an index above `pass`) had to leave behind. */
-static void search(struct epaxos *e, struct epaxos_instance *root, uint64_t pass,
-                   epaxos_apply_fn apply)
+/* An instance that `of` is known to depend on, or `of` itself, with an uncommitted dependency; NULL
+ * if there is none. */
+static const struct epaxos_instance *blocker(const struct epaxos *e,
+                                             const struct epaxos_instance *of)
+{
+    const struct epaxos_instance *suspect = of->visit.blocker ? of->visit.blocker : of;
+    return vector_leq(suspect->vote.value.deps, e->committed, e->store.size) ? NULL : suspect;
+}
+
+/* The search ends at a blocked instance. All on the stack depend on it, and remember that. */
+static void search(struct epaxos *e, struct epaxos_instance *root, epaxos_apply_fn apply)
 {
     const uint64_t before = e->visits;
     struct epaxos_instance *top = NULL;
@@ -71,8 +78,10 @@ static void search(struct epaxos *e, struct epaxos_instance *root, uint64_t pass
             at = parent;
         } else if (at && next->visit.index > before) {
             at->visit.low = store_min(at->visit.low, next->visit.index);
-        } else if (next->visit.index > pass ||
-                   !vector_leq(next->vote.value.deps, e->committed, e->store.size)) {
+        } else if (blocker(e, next)) {
+            for (; top; top = top->visit.below) {
+                top->visit.blocker = blocker(e, next);
+            }
             return;
         } else {
             e->visits++;
@@ -84,7 +93,6 @@ static void search(struct epaxos *e, struct epaxos_instance *root, uint64_t pass
 
 void epaxos_execute(struct epaxos *e, epaxos_apply_fn apply)
 {
-    const uint64_t pass = e->visits;
     for (uint32_t i = 0; i < e->store.size; i++) {
         while (e->committed[i] < e->highest[i] &&
                epaxos_at(e, i, e->committed[i] + 1)->vote.status == EPAXOS_COMMITTED) {
@@ -95,7 +103,7 @@ void epaxos_execute(struct epaxos *e, epaxos_apply_fn apply)
         for (uint64_t number = e->executed[i] + 1; number <= e->highest[i]; number++) {
             struct epaxos_instance *instance = epaxos_at(e, i, number);
             if (instance->vote.status == EPAXOS_COMMITTED && !instance->executed) {
-                search(e, instance, pass, apply);
+                search(e, instance, apply);
             }
             e->executed[i] += instance->executed && number == e->executed[i] + 1;
         }

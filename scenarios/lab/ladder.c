@@ -5,11 +5,9 @@
 #include <stdlib.h>
 
 #include "scenarios/commands/result_json.h"
-#include "scenarios/commands/runner.h"
+#include "scenarios/lab/example.h"
 #include "scenarios/lab/table.h"
-#include "sim/consistency/rows.h"
-
-#define EXAMPLE_SEEDS_MAX 10 /* So many violating seeds are searched for the smallest example. */
+#include "sim/consistency/models.h"
 
 /* ---- Verdicts ---- */
 
@@ -61,82 +59,6 @@ static void print_verdicts(const struct lab *lab, void *stream)
 
 /* ---- Counter-examples ---- */
 
-struct example {
-    uint32_t seeds; /* That were searched. */
-    uint64_t seed;
-    uint32_t size; /* In operations; 0: none was found. */
-    char text[SIM_DETAIL_MAX];
-};
-
-static const char *client_name(const void *plan, uint32_t client)
-{
-    return ((const struct sim_plan *)plan)->nodes[client].name;
-}
-
-/* Keep the witness of a run if it is the smallest so far. */
-static void consider(const struct sim_world *world, uint32_t model, struct example *example)
-{
-    static const struct sim_budget budget = {.steps = 10000000, .memory_bytes = (size_t)256 << 20};
-    const struct sim_plan *plan = sim_world_plan(world);
-    size_t count;
-    const struct sim_history_row *all = sim_world_history(world, &count);
-    struct sim_history_row *own = calloc(count + 1, sizeof *own);
-    struct sim_rows rows = {.rows = own, .name = client_name, .context = plan};
-    for (size_t i = 0; own && i < count; i++) {
-        if (all[i].group == lab_judged_group(plan) &&
-            sim_session_number(all[i].operation.client) == 0) {
-            own[rows.count++] = all[i];
-        }
-    }
-    struct sim_rows_result result;
-    sim_check_rows(&sim_models[model], &rows, &budget, &result);
-    example->seeds++;
-    if (result.verdict == SIM_VIOLATED &&
-        (example->size == 0 || result.witness_count < example->size)) {
-        example->seed = sim_world_seed(world);
-        example->size = result.witness_count;
-        memcpy(example->text, result.detail, sizeof example->text);
-    }
-    sim_rows_result_release(&result);
-    free(own);
-}
-
-static void search_seed(const struct lab *lab, uint32_t cell, uint64_t seed, struct runner *runner,
-                        const struct sim_plan *plan, struct example *examples)
-{
-    struct sim_world *world = NULL;
-    uint64_t wall_ns;
-    for (uint32_t model = 0; model < sim_model_count; model++) {
-        if (lab_verdict(lab, cell, model, seed) != SIM_VIOLATED ||
-            examples[model].seeds == EXAMPLE_SEEDS_MAX) {
-            continue;
-        }
-        if (!world && runner_run(runner, plan, lab->first_seed + seed, NULL, &world, &wall_ns) !=
-                          RUNNER_DONE) {
-            return;
-        }
-        consider(world, model, &examples[model]);
-    }
-}
-
-/* Run violating seeds again. Returns an example for each model, to be freed; NULL: no memory. */
-static struct example *find_examples(const struct lab *lab, uint32_t cell)
-{
-    struct example *examples = calloc(sim_model_count, sizeof *examples);
-    struct scenario scenario;
-    struct runner runner = {0};
-    if (scenario_load(&scenario, lab->file, lab->cells[cell].sets,
-                      lab->sets->count + lab->axis_count) == SIM_OK &&
-        examples && runner_init(&runner, &scenario.plan)) {
-        for (uint64_t seed = 0; seed < lab_seed_count(lab) && !lab->interrupted; seed++) {
-            search_seed(lab, cell, seed, &runner, &scenario.plan, examples);
-        }
-    }
-    runner_release(&runner);
-    scenario_release(&scenario);
-    return examples;
-}
-
 static void print_example(uint32_t model, const struct example *example, void *stream)
 {
     fprintf(stream, "  not %s: seed %" PRIu64 ", %" PRIu32 " operations\n",
@@ -150,7 +72,7 @@ static void print_example(uint32_t model, const struct example *example, void *s
 
 static void print_examples(const struct lab *lab, uint32_t cell, void *stream)
 {
-    struct example *examples = find_examples(lab, cell);
+    struct example *examples = examples_find(lab, cell);
     const char *note = lab_system_text(lab, cell, "note");
     fprintf(stream, "\nfallacy run %s", lab->file);
     for (const char **set = lab->cells[cell].sets; *set; set++) {
@@ -183,7 +105,7 @@ void ladder_text(const struct lab *lab, void *stream)
 
 void ladder_json(const struct lab *lab, uint32_t cell, cJSON *object)
 {
-    struct example *examples = find_examples(lab, cell);
+    struct example *examples = examples_find(lab, cell);
     cJSON *models = cJSON_AddObjectToObject(object, "ladder");
     for (uint32_t model = 0; examples && model < sim_model_count; model++) {
         if (!is_checked(lab, model)) {
