@@ -18,6 +18,8 @@ foreach folder : [
   'sequential',
   'causal',
   'clocks',
+  'primary_backup',
+  'dynamo',
   'zookeeper',
   'kafka',
   'payments',

@@ -117,6 +117,8 @@ if not get_option('core_only')
     'kafka_clients': [scenarios_dep],
     'kafka_cluster': [scenarios_dep],
     'own_operations': [scenarios_dep],
+    'cap_stores': [scenarios_dep],
+    'dynamo_objects': [nodes_dep, cjson_dep],
     'zookeeper': [scenarios_dep],
     'objects': [scenarios_dep],
     'recording': [scenarios_dep],

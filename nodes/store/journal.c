@@ -13,7 +13,8 @@ struct store_held {
     uint8_t bytes[];
 };
 
-void store_send_durable(struct store *s, uint32_t to)
+/* Insert the composed packet into the queue at `link`. */
+static void hold(struct store *s, struct store_held **link, uint32_t to, uint64_t needs)
 {
     const uint32_t size_bytes = store_seal(s);
     struct store_held *held = size_bytes > 0 ? sim_alloc(s->env, sizeof *held + size_bytes) : NULL;
@@ -21,10 +22,25 @@ void store_send_durable(struct store *s, uint32_t to)
         return;
     }
     s->appended += to == TO_DISK;
-    *held = (struct store_held){.needs = s->appended, .to = to, .size_bytes = size_bytes};
+    *held = (struct store_held){.next = *link, .needs = needs, .to = to, .size_bytes = size_bytes};
     memcpy(held->bytes, s->packet.bytes, size_bytes);
-    *(s->first_held ? &s->last_held->next : &s->first_held) = held;
-    s->last_held = held;
+    *link = held;
+    s->last_held = held->next ? s->last_held : held;
+}
+
+void store_send_durable(struct store *s, uint32_t to)
+{
+    hold(s, s->first_held ? &s->last_held->next : &s->first_held, to,
+         s->appended + (to == TO_DISK));
+}
+
+void journal_loop_back(struct store *s)
+{
+    struct store_held **link = &s->first_held;
+    while (*link && (*link)->needs <= s->synced) {
+        link = &(*link)->next;
+    }
+    hold(s, link, s->self, 0);
 }
 
 void store_append(struct store *s)

@@ -50,8 +50,12 @@ void store_put(struct store *s, uint64_t word)
 
 void store_put_words(struct store *s, const uint64_t *words, uint32_t count)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        store_put(s, words[i]);
+    if (store_reserve(s, &s->packet, s->packet_words + count, 8)) {
+        uint8_t *at = s->packet.bytes + 8 * (size_t)s->packet_words;
+        for (size_t i = 0; i < count; i++) {
+            sim_put64(at + 8 * i, words[i]);
+        }
+        s->packet_words += count;
     }
 }
 
@@ -82,17 +86,41 @@ uint32_t store_seal(struct store *s)
     return 8 * (s->packet_words + 1);
 }
 
+uint32_t store_address(const struct store *s, uint32_t node)
+{
+    const uint32_t place = node - sim_group_member(s->env, 0);
+    return place < s->size ? place : STORE_OUTSIDE + node;
+}
+
+static void transmit(struct store *s, uint32_t to, const uint8_t *bytes, uint32_t size_bytes)
+{
+    const uint32_t node = to < s->size ? sim_group_member(s->env, to) : to - STORE_OUTSIDE;
+    if (s->protocol) {
+        sim_send_as(s->env, node, s->protocol, sim_get32(bytes), bytes, size_bytes);
+    } else if (to < s->size) {
+        sim_send(s->env, node, sim_get32(bytes), bytes, size_bytes);
+    }
+}
+
 void store_transmit(struct store *s, uint32_t to, const uint8_t *bytes, uint32_t size_bytes)
 {
+    if (to != STORE_PEERS) {
+        transmit(s, to, bytes, size_bytes);
+        return;
+    }
     for (uint32_t place = 0; place < s->size; place++) {
-        if (place == to || (to == STORE_PEERS && place != s->self)) {
-            sim_send(s->env, sim_group_member(s->env, place), sim_get32(bytes), bytes, size_bytes);
+        if (place != s->self) {
+            transmit(s, place, bytes, size_bytes);
         }
     }
 }
 
 void store_send(struct store *s, uint32_t to)
 {
+    if (to == s->self) {
+        journal_loop_back(s);
+        return;
+    }
     const uint32_t size_bytes = store_seal(s);
     if (size_bytes > 0) {
         store_transmit(s, to, s->packet.bytes, size_bytes);
@@ -154,9 +182,9 @@ static void boot(struct store *s, const struct store_handlers *handlers)
 static void receive(struct store *s, const struct store_handlers *handlers,
                     const struct sim_event *event)
 {
-    const uint32_t from = event->from - sim_group_member(s->env, 0);
+    const uint32_t from = store_address(s, event->from);
     struct store_packet message;
-    if (from < s->size && store_open(&message, from, event->data, event->size_bytes)) {
+    if (store_open(&message, from, event->data, event->size_bytes)) {
         handlers->message(s, &message);
     }
 }

@@ -17,6 +17,8 @@
 #define STORE_NODES_MAX 12
 #define STORE_PEERS (SIM_NOBODY - 1) /* As a destination: all other members. */
 
+#define STORE_OUTSIDE 0x10000 /* Plus its node number: the address of a node of another group. */
+
 /* A packet that is being read. */
 struct store_packet {
     uint32_t kind; /* Index into the kind's message_names. */
@@ -38,6 +40,7 @@ struct store {
     struct sim_env *env; /* Of the current event. */
     uint32_t self;
     uint32_t size;
+    const struct sim_protocol *protocol; /* Set by `init` to talk to other groups; else NULL. */
     struct kv kv;
     bool started; /* The journal has been replayed. Until then nothing is sent or appended. */
     struct store_array packet; /* The one being composed. */
@@ -70,9 +73,12 @@ void store_put_operation(struct store *s, const struct sim_operation *operation)
 /* Compose a copy of the unread part of a packet. */
 void store_copy(struct store *s, struct store_packet packet);
 
-/* Send the composed packet to another member, or to STORE_PEERS. */
+/* The address of any node: its place, if it is a member. */
+uint32_t store_address(const struct store *s, uint32_t node);
+/* Send the composed packet to an address, or to STORE_PEERS. The node itself gets it at the end of
+ * the current event. */
 void store_send(struct store *s, uint32_t to);
-/* The same once the journal is durable as it is now. `to` may also be the node itself. */
+/* The same once the journal is durable as it is now. */
 void store_send_durable(struct store *s, uint32_t to);
 /* Append the composed packet to the journal. One sync covers all records that wait for it. */
 void store_append(struct store *s);
@@ -137,6 +143,22 @@ uint64_t store_duration_ns(struct store *s, uint32_t setting);
         .standard = {(low_ms)*SIM_MS, (high_ms)*SIM_MS}, .minimum = SIM_MS,                        \
         .maximum = 3600 * SIM_S, .summary = summary_                                               \
     }
+#define STORE_PERIOD(name_, ns, least_ns, summary_)                                                \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_DURATION, .standard = {ns, ns}, .minimum = least_ns,    \
+        .maximum = 365 * 86400 * SIM_S, .summary = summary_                                        \
+    }
+#define STORE_COUNT(name_, count, least, most, summary_)                                           \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_COUNT, .standard = {count, count}, .minimum = least,    \
+        .maximum = most, .summary = summary_                                                       \
+    }
+#define STORE_CHOICE(name_, index, names, summary_)                                                \
+    {                                                                                              \
+        .name = name_, .type = SIM_SETTING_CHOICE, .standard = {index, index}, .choices = names,   \
+        .summary = summary_                                                                        \
+    }
+#define STORE_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 #define STORE_FLAG(name_, on, summary_)                                                            \
     {                                                                                              \
         .name = name_, .type = SIM_SETTING_BOOL, .standard = {on, on}, .maximum = 1,               \

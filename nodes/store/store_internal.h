@@ -11,6 +11,8 @@ bool store_open(struct store_packet *packet, uint32_t from, const uint8_t *bytes
                 uint32_t size_bytes);
 void store_transmit(struct store *s, uint32_t to, const uint8_t *bytes, uint32_t size_bytes);
 
+/* Queue the composed packet for the node itself, ahead of all that wait for a sync. */
+void journal_loop_back(struct store *s);
 void journal_boot(struct store *s, const struct store_handlers *handlers);
 void journal_synced(struct store *s, const struct store_handlers *handlers,
                     const struct sim_event *event);

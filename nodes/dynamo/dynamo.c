@@ -1,0 +1,175 @@
+/* The node kind: its tables, and the dispatch of events. */
+#include "nodes/dynamo/dynamo.h"
+
+#include "sim/drawing.h"
+
+const struct sim_protocol dynamo_protocol = {
+    "dynamo", STORE_NAMES("put", "put_result", "get", "get_result", "forward", "repair", "handoff",
+                          "handoff_result", "tree", "pull", "gossip", "gossip_result", "trial")};
+
+static void (*const receivers[DYNAMO_TRIAL])(struct dynamo *, struct store_packet *) = {
+    [DYNAMO_PUT] = dynamo_on_put,         [DYNAMO_PUT_RESULT] = dynamo_on_result,
+    [DYNAMO_GET] = dynamo_on_get,         [DYNAMO_GET_RESULT] = dynamo_on_result,
+    [DYNAMO_FORWARD] = dynamo_on_forward, [DYNAMO_REPAIR] = dynamo_on_push,
+    [DYNAMO_HANDOFF] = dynamo_on_push,    [DYNAMO_HANDOFF_RESULT] = dynamo_on_handoff_result,
+    [DYNAMO_TREE] = dynamo_on_tree,       [DYNAMO_PULL] = dynamo_on_pull,
+    [DYNAMO_GOSSIP] = dynamo_on_gossip,   [DYNAMO_GOSSIP_RESULT] = dynamo_on_gossip,
+};
+
+static const struct {
+    uint32_t interval; /* A setting. */
+    void (*run)(struct dynamo *d);
+} periodic[] = {
+    [DYNAMO_TIMER_GOSSIP] = {DYNAMO_GOSSIP_INTERVAL, dynamo_gossip},
+    [DYNAMO_TIMER_HANDOFF] = {DYNAMO_HANDOFF_INTERVAL, dynamo_hand_off},
+    [DYNAMO_TIMER_EXCHANGE] = {DYNAMO_EXCHANGE_INTERVAL, dynamo_exchange},
+};
+
+void dynamo_init(struct dynamo *d, uint32_t node, uint32_t size)
+{
+    const uint32_t n = (uint32_t)dynamo_setting(d, DYNAMO_N);
+    d->store.protocol = &dynamo_protocol;
+    d->first = store_address(&d->store, node);
+    d->size = size;
+    d->n = n ? n : size;
+    d->resolve = (enum dynamo_resolve)dynamo_setting(d, DYNAMO_RESOLVE);
+    d->crdt = dynamo_setting(d, DYNAMO_CRDT);
+    d->data.index.row_words = d->contexts.index.row_words = 1;
+    d->timer_ns = SIM_NEVER;
+    d->answer = dynamo_reply;
+    /* Results from before a restart must not match new requests. */
+    d->last_request = (uint64_t)sim_random_u32(d->store.env) << 31;
+}
+
+static void init(void *state)
+{
+    struct dynamo *d = state;
+    dynamo_init(d, sim_group_member(d->store.env, 0), d->store.size);
+}
+
+/* At random phases, so that the nodes do not act in step. */
+static void start_timers(struct dynamo *d)
+{
+    struct sim_env *env = d->store.env;
+    for (uint32_t timer = DYNAMO_TIMER_GOSSIP; timer <= DYNAMO_TIMER_EXCHANGE; timer++) {
+        const uint64_t interval_ns = dynamo_setting(d, periodic[timer].interval);
+        if (interval_ns > 0) {
+            sim_timer_set(env, timer, sim_random_between(env, 1, interval_ns));
+        } else {
+            sim_timer_cancel(env, timer);
+        }
+    }
+}
+
+static void start(void *state)
+{
+    struct dynamo *d = state;
+    for (uint32_t i = 0; i < d->size; i++) {
+        dynamo_heard(d, i);
+    }
+    sim_publish(d->store.env, DYNAMO_FACT_HINTS, d->hint_count);
+    start_timers(d);
+}
+
+static void on_message(void *state, struct store_packet *message)
+{
+    struct dynamo *d = state;
+    if (message->from < d->size) {
+        dynamo_heard(d, message->from);
+    }
+    if (message->kind < DYNAMO_TRIAL) {
+        receivers[message->kind](d, message);
+    }
+}
+
+static void on_other(void *state, const struct sim_event *event)
+{
+    struct dynamo *d = state;
+    if (event->kind == SIM_EVENT_OPERATION) {
+        dynamo_coordinate(d, event->operation);
+    } else if (event->kind == SIM_EVENT_CONFIGURE) {
+        start_timers(d);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == DYNAMO_TIMER_REQUESTS) {
+        dynamo_expire_requests(d);
+    } else if (event->kind == SIM_EVENT_TIMER) {
+        periodic[event->timer].run(d);
+        sim_timer_set(d->store.env, event->timer,
+                      dynamo_setting(d, periodic[event->timer].interval));
+    }
+}
+
+static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    static const struct store_handlers handlers = {init, dynamo_replay, start, on_message,
+                                                   on_other};
+    store_event(state, env, event, &handlers);
+}
+
+static const struct sim_setting settings[] = {
+#define SETTING(name, ...) __VA_ARGS__,
+#include "nodes/dynamo/settings.def"
+};
+
+static const struct sim_fact facts[] = {{"hints"}, {"suspected"}};
+
+static const struct sim_tell_info tells[] = {
+    [DYNAMO_PUT_ARRIVED] = {"put_arrived", STORE_NAMES("key"), true},
+    [DYNAMO_GET_ARRIVED] = {"get_arrived", STORE_NAMES("key"), true},
+};
+
+static const struct sim_operation_type operations[] = {
+    {.name = "read_siblings",
+     .summary = "All concurrent values of a register.",
+     .key = {"key"},
+     .result = "values",
+     .reads = true,
+     .list = true,
+     .object = SIM_OBJECT_COUNT},
+    {.name = "delete",
+     .summary = "Replace a register by a tombstone.",
+     .key = {"key"},
+     .object = SIM_OBJECT_COUNT},
+    {.name = "remove",
+     .summary = "Remove an element from a set; a concurrent add wins.",
+     .key = {"key"},
+     .value = {"value"},
+     .object = SIM_OBJECT_COUNT},
+};
+
+static const struct sim_planted_bug bugs[] = {
+    [DYNAMO_ACTOR_REUSED] =
+        {"actor_reused",
+         "A node that has forgotten an object counts from 1 again under its old name.",
+         "basho/riak_kv issue 679", "no_lost_writes"},
+    [DYNAMO_HINT_DROPPED_WHEN_SENT] =
+        {"hint_dropped_when_sent",
+         "A fallback drops a hint before the home replica acknowledges it.",
+         "the rule of DeCandia et al. 2007, section 4.6", "no_lost_writes"},
+};
+
+const struct sim_node_kind dynamo_kind = {
+    .name = "dynamo",
+    .summary = "A leaderless store with tunable quorums, like Dynamo, Riak and Cassandra.",
+    .state_bytes = sizeof(struct dynamo),
+    .event = on_event,
+    .timer_names = STORE_NAMES("requests", "gossip", "handoff", "exchange"),
+    .settings = settings,
+    .setting_count = DYNAMO_SETTING_COUNT,
+    .facts = facts,
+    .fact_count = sizeof facts / sizeof *facts,
+    .bugs = bugs,
+    .bug_count = sizeof bugs / sizeof *bugs,
+    .streams = true,
+    .tells = tells,
+    .tell_count = sizeof tells / sizeof *tells,
+    .checks = dynamo_checks,
+    .check_count = DYNAMO_CHECK_COUNT,
+    .protocols = (const struct sim_protocol *const[]){&dynamo_protocol, NULL},
+    .operations = operations,
+    .operation_count = sizeof operations / sizeof *operations,
+    .objects = 1U << SIM_OBJECT_REGISTER | 1U << SIM_OBJECT_LIST | 1U << SIM_OBJECT_SET |
+               1U << SIM_OBJECT_COUNTER,
+    .drawing = &(const struct sim_drawing){.keep_alive = STORE_NAMES("gossip"),
+                                           .periodic = STORE_NAMES("tree")},
+    .configuration = &dynamo_configuration,
+};

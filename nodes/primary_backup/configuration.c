@@ -1,0 +1,113 @@
+/* Profiles, and the settings that are refused or deserve a warning. */
+#include "nodes/primary_backup/primary_backup.h"
+
+const char *const pb_profiles[] = {"none",      "redis_sentinel", "mysql_orchestrator",
+                                   "vitess",    "patroni",        "patroni_strict",
+                                   "mongodb_4", "mongodb_5",      NULL};
+enum {
+    REDIS = 1 << 1,
+    MYSQL = 1 << 2,
+    VITESS = 1 << 3,
+    PATRONI = 1 << 4,
+    STRICT = 1 << 5,
+    MONGO_4 = 1 << 6,
+    MONGO_5 = 1 << 7
+};
+
+/* From redis/redis (sentinel.c), openark/orchestrator, and the documentation of the others. */
+static const struct store_default defaults[] = {
+    {REDIS, PB_FAILOVER, PB_SENTINEL},
+    {REDIS, PB_QUORUM, 2},
+    {REDIS, PB_FAILOVER_TIMEOUT, 360 * SIM_S},
+    {MYSQL | VITESS, PB_MODE, PB_SEMI_SYNC},
+    {MYSQL | VITESS, PB_FAILOVER, PB_ORCHESTRATOR},
+    {MYSQL | VITESS, PB_DOWN_AFTER, 5 * SIM_S},
+    {VITESS | STRICT, PB_AFTER_TIMEOUT, PB_BLOCK},
+    {VITESS, PB_PROMOTION, PB_OF_QUORUM},
+    {PATRONI | STRICT | MONGO_4 | MONGO_5, PB_FAILOVER, PB_BY_LEASE},
+    {PATRONI | STRICT, PB_LEASE, 30 * SIM_S},
+    {PATRONI | STRICT, PB_HEARTBEAT, 10 * SIM_S},
+    {STRICT, PB_MODE, PB_SYNC},
+    {MONGO_4 | MONGO_5, PB_HEARTBEAT, 2 * SIM_S},
+    {MONGO_5, PB_MODE, PB_MAJORITY},
+    {0},
+};
+
+static struct sim_value standard(const struct sim_plan_node *node, uint32_t setting)
+{
+    const struct sim_value *v = node->settings;
+    struct sim_value value = node->kind->settings[setting].standard;
+    if (setting == PB_PROMOTION && v[PB_FAILOVER].low == PB_BY_LEASE &&
+        v[PB_MODE].low != PB_ASYNC) {
+        value.low = value.high = PB_OF_QUORUM;
+    } else if (setting == PB_FAILOVER_TIMEOUT && 3 * v[PB_HEARTBEAT].low > value.low) {
+        value.low = value.high = (int64_t)store_min(
+            3 * (uint64_t)v[PB_HEARTBEAT].low, (uint64_t)node->kind->settings[setting].maximum);
+    }
+    return store_default(defaults, v[PB_PROFILE].low, setting, value);
+}
+
+static void review_replication(const struct sim_value *v, int64_t backups,
+                               struct sim_review *review)
+{
+    const int64_t mode = v[PB_MODE].low;
+    if ((mode == PB_SEMI_SYNC && v[PB_ACKNOWLEDGEMENTS].low > backups) ||
+        (mode == PB_SYNC && backups == 0)) {
+        review->refuse(review, "acknowledgements",
+                       "the group has fewer backups than a write waits for");
+    }
+    if (v[PB_MIN_REPLICAS].low > backups) {
+        review->refuse(review, "min_replicas_to_write",
+                       "the group has fewer backups, so every write would be refused");
+    }
+    if (mode == PB_SYNC && v[PB_FAILOVER].low != PB_BY_LEASE) {
+        review->warn(review, "mode",
+                     "only the failover lease removes a server from the synchronous set, so writes "
+                     "stop while any server is away");
+    }
+    if (mode == PB_ASYNC && v[PB_PROMOTION].low == PB_OF_QUORUM) {
+        review->warn(review, "promotion",
+                     "in the mode async only the primary has every write, so a failover waits for "
+                     "all servers");
+    }
+}
+
+static void review_failover(const struct sim_value *v, int64_t monitors, struct sim_review *review)
+{
+    const int64_t failover = v[PB_FAILOVER].low;
+    if (v[PB_QUORUM].low > monitors && failover != PB_ONE_MONITOR) {
+        review->refuse(review, "quorum",
+                       "there are fewer monitors, so this quorum can never be reached");
+    }
+    if (v[failover == PB_BY_LEASE ? PB_LEASE : PB_DOWN_AFTER].low <= v[PB_HEARTBEAT].low) {
+        review->refuse(review, failover == PB_BY_LEASE ? "lease" : "down_after",
+                       "this must be above heartbeat_interval, or a healthy primary is replaced");
+    }
+    if (failover != PB_ONE_MONITOR && monitors < 3) {
+        review->warn(review, "failover",
+                     "with fewer than 3 monitors, the loss of one leaves no majority");
+    }
+}
+
+static void review_group(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const int64_t named = node->settings[PB_OTHER_GROUP].low;
+    const uint32_t other = named < 0 ? group : (uint32_t)named;
+    store_review(plan, group, review);
+    if (named >= 0 &&
+        (!sim_group_names(plan, other, group) || sim_plan_group_kind(plan, other) == node->kind)) {
+        review->refuse(review, node->kind->settings[PB_OTHER_GROUP].name,
+                       "a primary_backup and a failover_monitor group must name each other, in "
+                       "\"monitors\" and \"servers\"");
+    }
+    if (node->kind != &primary_backup_kind) {
+        return;
+    }
+    review_replication(node->settings, plan->groups[group].node_count - 1, review);
+    if (node->settings[PB_FAILOVER].low != PB_MANUAL) {
+        review_failover(node->settings, plan->groups[other].node_count, review);
+    }
+}
+
+const struct sim_configuration pb_configuration = {.standard = standard, .review = review_group};

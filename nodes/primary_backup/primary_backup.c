@@ -1,0 +1,258 @@
+/* The two node kinds: their tables, and the dispatch of events. */
+#include "nodes/primary_backup/primary_backup.h"
+
+#include "sim/drawing.h"
+
+static const struct sim_protocol protocol = {
+    "primary_backup", STORE_NAMES("append", "append_result", "synced", "lease_result", "probe",
+                                  "fence", "promote", "status", "fence_result", "renew_lease",
+                                  "resign", "is_down", "is_down_result", "vote", "vote_result")};
+
+static pb_receiver_fn *const receivers[PB_MESSAGE_COUNT] = {
+    [PB_APPEND] = pb_on_append,
+    [PB_APPEND_RESULT] = pb_on_append_result,
+    [PB_SYNCED] = pb_on_synced,
+    [PB_LEASE_RESULT] = pb_on_lease_result,
+    [PB_PROBE] = pb_on_probe,
+    [PB_FENCE] = pb_on_fence,
+    [PB_PROMOTE] = pb_on_promote,
+    [PB_STATUS] = pb_on_status,
+    [PB_FENCE_RESULT] = pb_on_fence_result,
+    [PB_RENEW_LEASE] = pb_on_renew_lease,
+    [PB_RESIGN] = pb_on_resign,
+    [PB_IS_DOWN] = pb_on_is_down,
+    [PB_IS_DOWN_RESULT] = pb_on_is_down_result,
+    [PB_VOTE] = pb_on_vote,
+    [PB_VOTE_RESULT] = pb_on_vote_result,
+};
+
+static void (*const timers[])(struct pb *) = {
+    [PB_TIMER_HEARTBEAT] = pb_heartbeat,
+    [PB_TIMER_PROBE] = pb_monitor_probe,
+    [PB_TIMER_CAMPAIGN] = pb_monitor_campaign,
+};
+static const char *const timer_names[] = {"heartbeat", "probe", "campaign", NULL};
+
+enum command { PROMOTE, SWITCHOVER };
+
+/* The primary is the "leader" and the epoch the "term", so that selectors and measures apply. */
+enum fact { FACT_ROLE, FACT_TERM, FACT_COMMIT, FACT_UNSYNCED };
+static const struct sim_fact facts[] = {
+    {"role", STORE_NAMES("follower", "leader")}, {"term"}, {"commit"}, {"unsynced"}};
+
+/* ---- Starting ------------------------------------------------------------------------------ */
+
+static void init(struct pb *p, bool is_server)
+{
+    struct store *s = &p->store;
+    const int64_t named = sim_setting(s->env, PB_OTHER_GROUP);
+    const struct pb_group own = {0, s->size};
+    struct pb_group other = own;
+    if (named >= 0) {
+        other.first = store_address(s, sim_group_member_of(s->env, (uint32_t)named, 0));
+        other.size = sim_group_size_of(s->env, (uint32_t)named);
+    }
+    s->protocol = &protocol;
+    p->servers = is_server ? own : other;
+    p->monitors = is_server ? other : own;
+    if (pb_setting(p, PB_FAILOVER) == PB_MANUAL) {
+        p->monitors.size = 0;
+    } else if (pb_setting(p, PB_FAILOVER) == PB_ONE_MONITOR) {
+        p->monitors = (struct pb_group){p->monitors.first + p->monitors.size - 1, 1};
+    }
+    p->epoch = p->monitor.epoch = 1; /* Its primary is server 0. */
+}
+
+static void init_server(void *state)
+{
+    init(state, true);
+}
+
+static void init_monitor(void *state)
+{
+    init(state, false);
+}
+
+static void replay(void *state, struct store_packet *record)
+{
+    struct pb *p = state;
+    if (record->kind == PB_RECORD_MONITOR) {
+        pb_monitor_replay(p, record);
+    } else if (record->kind == PB_RECORD_EPOCH) {
+        p->epoch = store_take(record);
+        p->known_primary = (uint32_t)store_take(record);
+    } else {
+        const uint64_t index = store_take(record);
+        pb_write(p, index, pb_take_entry(p, index, record));
+    }
+}
+
+static void start_monitor(void *state)
+{
+    struct pb *p = state;
+    if (p->store.self - p->monitors.first < p->monitors.size) {
+        pb_monitor_start(p);
+    }
+}
+
+/* A restarted primary resumes its role, unless that needs a lease. */
+static void start_server(void *state)
+{
+    struct pb *p = state;
+    start_monitor(p);
+    if (p->known_primary != p->store.self) {
+        return;
+    }
+    if (pb_uses_lease(p) && p->last_index > 0) {
+        pb_set_epoch(p, p->epoch, SIM_NOBODY);
+    } else {
+        pb_become_primary(p, p->epoch, (1U << p->servers.size) - 1);
+    }
+}
+
+/* ---- Events -------------------------------------------------------------------------------- */
+
+static void on_message(void *state, struct store_packet *message)
+{
+    struct pb *p = state;
+    const uint64_t epoch = store_take(message);
+    p->monitor.highest_epoch = store_max(p->monitor.highest_epoch, epoch);
+    if (message->kind < PB_MESSAGE_COUNT) {
+        receivers[message->kind](p, epoch, message);
+    }
+}
+
+static void on_other(void *state, const struct sim_event *event)
+{
+    struct pb *p = state;
+    if (event->kind == SIM_EVENT_OPERATION) {
+        pb_serve(p, event->operation);
+    } else if (event->kind == SIM_EVENT_TIMER) {
+        timers[event->timer](p);
+    } else if (event->kind == SIM_EVENT_COMMAND && event->command == PROMOTE) {
+        pb_become_primary(p, p->epoch + 1, (1U << p->servers.size) - 1);
+    } else if (event->kind == SIM_EVENT_COMMAND) {
+        p->primary.switching_over = p->primary.active && p->monitors.size > 0;
+    }
+}
+
+static void server_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    static const struct store_handlers handlers = {init_server, replay, start_server, on_message,
+                                                   on_other};
+    const struct pb *p = state;
+    store_event(state, env, event, &handlers);
+    if (!p->store.started) {
+        return;
+    }
+    sim_publish(env, FACT_TERM, (int64_t)p->epoch);
+    sim_publish(env, FACT_ROLE, p->primary.active);
+    sim_publish(env, FACT_COMMIT, (int64_t)p->commit_index);
+    if (event->kind == SIM_EVENT_TIMER) { /* A gauge, sampled. */
+        sim_publish(env, FACT_UNSYNCED, (int64_t)(p->store.appended - p->store.synced));
+    }
+}
+
+static void monitor_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    static const struct store_handlers handlers = {init_monitor, replay, start_monitor, on_message,
+                                                   on_other};
+    store_event(state, env, event, &handlers);
+}
+
+/* ---- Tables -------------------------------------------------------------------------------- */
+
+static const struct sim_setting server_settings[PB_SETTING_COUNT] = {
+#define SETTING(name, ...) __VA_ARGS__,
+#include "nodes/primary_backup/settings.def"
+    {.name = "monitors",
+     .type = SIM_SETTING_GROUP,
+     .standard = {-1, -1},
+     .minimum = -1,
+     .protocol = &protocol,
+     .summary = "a group of failover_monitor; without it the servers run the monitors"},
+};
+
+static const struct sim_setting monitor_settings[PB_SETTING_COUNT] = {
+#define SETTING(name, ...) __VA_ARGS__,
+#include "nodes/primary_backup/settings.def"
+    {.name = "servers",
+     .type = SIM_SETTING_GROUP,
+     .standard = {-1, -1},
+     .protocol = &protocol,
+     .summary = "the group of primary_backup to watch, whose settings the monitors share"},
+};
+
+static const struct sim_planted_bug bugs[] = {
+    [PB_TWO_VIEWS_OF_THE_GROUP] =
+        {"two_views_of_the_group",
+         "A monitor counts its majority only among the monitors that it hears from.",
+         "a hazard discussed in redis/redis issue 6459", "single_primary"},
+    [PB_CANCELLED_WAIT_IS_COMMITTED] =
+        {"cancelled_wait_is_committed",
+         "A write whose wait for backups is cancelled becomes visible on the primary.",
+         "patroni/patroni issue 1412", "linearizable"},
+    [PB_SYNC_SET_NOT_RECORDED] =
+        {"sync_set_not_recorded",
+         "The primary stops waiting for a backup without telling the monitors.",
+         "the rule of patroni/patroni pull request 314", "no_lost_writes"},
+    [PB_PROMOTE_BEFORE_APPLIED] =
+        {"promote_before_applied",
+         "A promoted backup discards the entries that it has received but not applied.",
+         "openark/orchestrator, DelayMasterPromotionIfSQLThreadNotUpToDate", "no_lost_writes"},
+    [PB_OLD_PRIMARY_STILL_IN_THE_POOL] =
+        {"old_primary_still_in_the_pool",
+         "During a switchover the old primary still accepts writes.",
+         "openark/orchestrator issue 854", "no_lost_writes"},
+    [PB_NEW_LEASE_BEFORE_OLD_ENDED] =
+        {"new_lease_before_old_ended",
+         "The primary counts its lease from the answer instead of the request.",
+         "the rule of Gray and Cheriton 1989", "single_primary"},
+};
+
+static const struct sim_drawing drawing = {
+    .election = STORE_NAMES("is_down", "vote", "fence", "promote", "resign"),
+    .keep_alive = STORE_NAMES("probe", "status", "renew_lease", "lease_result"),
+    .periodic = STORE_NAMES("append"),
+};
+
+static const struct sim_protocol *const protocols[] = {&protocol, NULL};
+
+const struct sim_node_kind primary_backup_kind = {
+    .name = "primary_backup",
+    .summary = "A primary that ships its log to backups, like Redis, MySQL and PostgreSQL.",
+    .state_bytes = sizeof(struct pb),
+    .event = server_event,
+    .timer_names = timer_names,
+    .settings = server_settings,
+    .setting_count = PB_SETTING_COUNT,
+    .facts = facts,
+    .fact_count = sizeof facts / sizeof *facts,
+    .bugs = bugs,
+    .bug_count = sizeof bugs / sizeof *bugs,
+    .commands = STORE_NAMES("promote", "switchover"),
+    .replica = &store_replica,
+    .streams = true,
+    .checks = pb_checks,
+    .check_count = PB_CHECK_COUNT,
+    .protocols = protocols,
+    .objects = KV_OBJECTS,
+    .drawing = &drawing,
+    .configuration = &pb_configuration,
+};
+
+const struct sim_node_kind failover_monitor_kind = {
+    .name = "failover_monitor",
+    .summary = "The monitors of a primary_backup group, on machines of their own.",
+    .state_bytes = sizeof(struct pb),
+    .event = monitor_event,
+    .timer_names = timer_names,
+    .settings = monitor_settings,
+    .setting_count = PB_SETTING_COUNT,
+    .bugs = bugs,
+    .bug_count = 1,
+    .streams = true,
+    .protocols = protocols,
+    .objects = SIM_NO_OBJECTS,
+    .configuration = &pb_configuration,
+};
