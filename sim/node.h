@@ -442,6 +442,8 @@ struct sim_node_kind {
     const char *const *promises;
     /* Of a kind that models a real product (sim/plan/configuration.h); else NULL. */
     const struct sim_configuration *configuration;
+    bool narrates;       /* Its sim_log() lines are few, and belong in the story that `fallacy run`
+                            prints. */
     bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
     const struct sim_drawing *drawing; /* How the page draws it: sim/drawing.h. May be NULL. */
     bool session_tokens; /* Its clients carry a token between servers (sim/client/token.h). */

@@ -241,11 +241,19 @@ static void collect(void *context, const struct sim_record *record)
     add_line(story, &line);
 }
 
-static void forward_line(void *context, uint64_t sequence, uint64_t time_ns, uint32_t node,
-                         const char *line)
+static void collect_line(void *context, uint64_t sequence, uint64_t time_ns, uint32_t node,
+                         const char *text)
 {
-    const struct sim_sink *next = ((const struct story *)context)->next;
-    next->log(next->context, sequence, time_ns, node, line);
+    struct story *story = context;
+    if (story->next && story->next->log) {
+        (story->next->log)(story->next->context, sequence, time_ns, node, text);
+    }
+    if (story->plan->nodes[node].kind->narrates) {
+        struct story_line line = {.time_ns = time_ns, .fault = NO_FAULT};
+        (void)snprintf(line.words, sizeof line.words, "%s: %s", node_name(story, node), text);
+        tell_reach(story, time_ns);
+        add_line(story, &line);
+    }
 }
 
 void story_init(struct story *story, const struct sim_plan *plan, struct sim_world *const *world,
@@ -255,7 +263,7 @@ void story_init(struct story *story, const struct sim_plan *plan, struct sim_wor
         .plan = plan, .world = world, .next = next, .leader = SIM_NOBODY, .cut_ns = SIM_NEVER};
     story->sink = (struct sim_sink){
         .context = story, .kinds = TOLD | (next ? next->kinds : 0), .record = collect};
-    story->sink.log = next && next->log ? forward_line : NULL;
+    story->sink.log = collect_line;
 }
 
 void story_stop_at(struct story *story, uint64_t event)

@@ -276,6 +276,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .bug_count = KAFKA_BROKER_BUGS,
     .commands = commands,
     .streams = true,
+    .narrates = true,
     .configuration = &kafka_server_configuration,
     .drawing = &kafka_drawing,
     .hears_closing = true,

@@ -21,6 +21,7 @@
 #include "nodes/kafka/broker/storage.h"
 #include "nodes/kafka/config/server.h"
 #include "nodes/kafka/coordinator/coordinator.h"
+#include "nodes/kafka/metadata/narrate.h"
 
 enum kafka_broker_fact {
     KAFKA_BROKER_STATE,
@@ -149,6 +150,7 @@ struct kafka_broker {
     struct kafka_zk_broker *zk; /* NULL in KRaft mode. */
 
     struct kafka_image image;
+    struct kafka_narrator narrator;
     int64_t observed;       /* The image has all records below this offset, */
     int32_t observed_epoch; /* and the last one is of this epoch. */
     bool observing;         /* A fetch of metadata is in flight. */

@@ -7,10 +7,12 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/fetch.h"
 
-static void tell_truncated(struct sim_env *env, const struct kafka_replica *r,
-                           const struct kafka_log *before)
+static void tell_truncated(struct kafka_broker *b, struct sim_env *env,
+                           const struct kafka_replica *r, const struct kafka_log *before)
 {
     if (r->log.leo != before->leo) {
+        kafka_narrate_truncation(&b->narrator, env, &b->image, r->partition, before->leo,
+                                 r->log.leo);
         sim_tell(env, KAFKA_TELL_TRUNCATED,
                  (uint64_t[]){r->partition, (uint64_t)before->leo, (uint64_t)r->log.leo,
                               (uint64_t)before->hw},
@@ -18,11 +20,12 @@ static void tell_truncated(struct sim_env *env, const struct kafka_replica *r,
     }
 }
 
-static void truncate_to(struct sim_env *env, struct kafka_replica *r, int64_t offset)
+static void truncate_to(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
+                        int64_t offset)
 {
     const struct kafka_log before = r->log;
     kafka_log_truncate(&r->log, env, offset);
-    tell_truncated(env, r, &before);
+    tell_truncated(b, env, r, &before);
 }
 
 void kafka_follow(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot)
@@ -32,7 +35,7 @@ void kafka_follow(struct kafka_broker *b, struct sim_env *env, struct kafka_slot
     slot->fetch_after_ns = 0;
     b->refetches = true;
     if (!kafka_has_rule(b->rules, KAFKA_RULE_LEADER_EPOCHS)) {
-        truncate_to(env, r, r->leader >= 0 ? r->log.hw : r->log.leo);
+        truncate_to(b, env, r, r->leader >= 0 ? r->log.hw : r->log.leo);
     } else if (!kafka_has_rule(b->rules, KAFKA_RULE_DIVERGING_EPOCH)) {
         slot->truncating = r->log.epochs.count > 0;
     }
@@ -198,13 +201,13 @@ static void out_of_range(struct kafka_broker *b, struct sim_env *env, struct kaf
     struct kafka_replica *r = &slot->replica;
     const struct kafka_log before = r->log;
     if (part->diverging.end < r->log.leo) { /* The leader's log is shorter. */
-        truncate_to(env, r, part->diverging.end);
+        truncate_to(b, env, r, part->diverging.end);
     } else if (part->start > r->log.leo) { /* Retention has passed the follower. */
         kafka_log_restart_at(&r->log, env, part->start);
         if (kafka_has_bug(b->bugs, KAFKA_M12_HW_NOT_RESET)) {
             r->log.hw = before.hw;
         }
-        tell_truncated(env, r, &before);
+        tell_truncated(b, env, r, &before);
     } else {
         back_off(env, slot);
     }
@@ -222,7 +225,7 @@ static void diverges(struct kafka_broker *b, struct sim_env *env, struct kafka_r
         take_hw(&r->log, part->hw);
     }
     if (part->diverging.end < r->log.leo || !kafka_has_bug(b->bugs, KAFKA_M07_EPOCH_TAIL_KEPT)) {
-        truncate_to(env, r, kafka_truncation_offset(&r->log, part->diverging));
+        truncate_to(b, env, r, kafka_truncation_offset(&r->log, part->diverging));
     }
 }
 
@@ -294,13 +297,13 @@ static void take_epoch_end(struct kafka_broker *b, struct sim_env *env, struct k
     struct kafka_replica *r = &slot->replica;
     slot->truncating = false;
     if (end.epoch < 0) {
-        truncate_to(env, r, r->log.hw);
+        truncate_to(b, env, r, r->log.hw);
     } else if (!kafka_has_rule(b->rules, KAFKA_RULE_FLOOR_EPOCH)) {
-        truncate_to(env, r, end.end < r->log.leo ? end.end : r->log.leo);
+        truncate_to(b, env, r, end.end < r->log.leo ? end.end : r->log.leo);
     } else {
         /* If the follower never had that epoch, it asks again about an earlier one (KIP-279). */
         const int32_t own = kafka_epochs_end_of(&r->log.epochs, end.epoch, r->log.leo).epoch;
-        truncate_to(env, r, kafka_truncation_offset(&r->log, end));
+        truncate_to(b, env, r, kafka_truncation_offset(&r->log, end));
         slot->truncating = own >= 0 && own != end.epoch && r->log.epochs.count > 0;
     }
 }

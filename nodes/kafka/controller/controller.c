@@ -297,6 +297,7 @@ const struct sim_node_kind kafka_controller_kind = {
     .facts = facts,
     .fact_count = KAFKA_CONTROLLER_FACTS,
     .streams = true,
+    .narrates = true,
     .configuration = &kafka_server_configuration,
     .hears_closing = true,
     .commands = kafka_quorum_commands,

@@ -16,6 +16,7 @@
 #include "nodes/kafka/config/server.h"
 #include "nodes/kafka/kraft/quorum.h"
 #include "nodes/kafka/metadata/elect.h"
+#include "nodes/kafka/metadata/narrate.h"
 
 enum kafka_controller_fact {
     KAFKA_CONTROLLER_ROLE,
@@ -47,6 +48,7 @@ struct kafka_deferred { /* An answer that waits until a record is committed. */
 struct kafka_controller {
     struct kafka_quorum quorum;
     struct kafka_image image;
+    struct kafka_narrator narrator;
     uint64_t bugs;     /* enum kafka_controller_bug */
     uint64_t rules;    /* enum kafka_rule */
     int64_t applied;   /* The image has all records below this. */

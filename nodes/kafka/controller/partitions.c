@@ -14,6 +14,7 @@ void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint
 {
     uint8_t bytes[KAFKA_RECORD_BYTES];
     struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_narrate_change(&c->narrator, env, &c->image, number, partition);
     kafka_record_partition(&record, number, partition);
     kafka_controller_write(c, env, &record);
 }

@@ -1,0 +1,73 @@
+#include "nodes/kafka/metadata/narrate.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define LINES_AT_ONCE 3
+#define BURST_NS (200 * SIM_MS)
+
+struct kafka_words kafka_partition_name(const struct kafka_image *image, uint32_t partition)
+{
+    const struct kafka_topic *topic = &image->topics[image->partitions[partition].topic];
+    struct kafka_words name;
+    (void)snprintf(name.text, sizeof name.text, "%.60s-%" PRIu32, topic->name,
+                   partition - topic->first);
+    return name;
+}
+
+/* ", ISR 1,2" with the brokers' ids; nothing for an empty set. */
+static struct kafka_words ids(const char *label, kafka_set set)
+{
+    struct kafka_words words = {""};
+    for (size_t at = 0; set && at < sizeof words.text; set &= set - 1) {
+        at += (size_t)snprintf(words.text + at, sizeof words.text - at, "%s%d", at ? "," : label,
+                               __builtin_ctzll(set) + 1);
+    }
+    return words;
+}
+
+static bool may_speak(struct kafka_narrator *n, struct sim_env *env)
+{
+    if (sim_monotonic_ns(env) >= n->quiet_until_ns) {
+        *n = (struct kafka_narrator){.quiet_until_ns = sim_monotonic_ns(env) + BURST_NS};
+    }
+    if (n->lines == LINES_AT_ONCE) {
+        sim_log(env, "more partitions change");
+    }
+    return n->lines++ < LINES_AT_ONCE;
+}
+
+void kafka_narrate_change(struct kafka_narrator *n, struct sim_env *env,
+                          const struct kafka_image *image, uint32_t partition,
+                          const struct kafka_partition_info *changed)
+{
+    const struct kafka_partition_info *old =
+        partition < image->partition_count ? &image->partitions[partition] : NULL;
+    if (!old || (old->recovering && !changed->recovering) || !may_speak(n, env)) {
+        return;
+    }
+    const kafka_set replicas = kafka_partition_replicas(changed);
+    const bool elected = changed->leader != old->leader;
+    const bool refuses = changed->leader >= 0 &&
+                         kafka_set_size(changed->isr) < kafka_effective_min_isr(image, changed);
+    sim_log(env, "%s %s%s%s%s%s%s", kafka_partition_name(image, partition).text,
+            changed->leader < 0
+                ? "has no leader"
+                : ids(elected ? "gets leader " : "keeps leader ", kafka_bit(changed->leader)).text,
+            changed->recovering && !old->recovering ? " by an unclean election" : "",
+            ids(", ISR ", changed->isr).text, refuses ? " (below min.insync.replicas)" : "",
+            ids(", ELR ", changed->elr).text,
+            ids(", replicas ", replicas == kafka_partition_replicas(old) ? 0 : replicas).text);
+}
+
+void kafka_narrate_truncation(struct kafka_narrator *n, struct sim_env *env,
+                              const struct kafka_image *image, uint32_t partition, int64_t from,
+                              int64_t to)
+{
+    if (may_speak(n, env)) {
+        sim_log(env, "%s %s from offset %" PRId64 " to %" PRId64,
+                kafka_partition_name(image, partition).text,
+                to < from ? "is truncated" : "is behind its leader's retention, and skips", from,
+                to);
+    }
+}
