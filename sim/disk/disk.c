@@ -121,6 +121,7 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
     }
     cache(disk, cached, position, blob);
     disk->used_bytes += used_bytes - old_bytes;
+    disk->peak_bytes = disk->used_bytes > disk->peak_bytes ? disk->used_bytes : disk->peak_bytes;
     disk->uncovered_bytes += used_bytes;
     change_push(disk, &(struct disk_change){.blob = blob,
                                             .position = position,
@@ -217,6 +218,11 @@ bool sim_disk_durable_label(const struct sim_disk *disk, uint32_t file, uint64_t
     }
     *label = blob->label;
     return true;
+}
+
+uint64_t sim_disk_peak_bytes(const struct sim_disk *disk)
+{
+    return disk->peak_bytes;
 }
 
 uint64_t sim_disk_used_bytes(const struct sim_disk *disk)

@@ -131,6 +131,7 @@ bool sim_disk_durable_label(const struct sim_disk *disk, uint32_t file, uint64_t
 
 /* Bytes of the records of the cached image. */
 uint64_t sim_disk_used_bytes(const struct sim_disk *disk);
+uint64_t sim_disk_peak_bytes(const struct sim_disk *disk); /* The most that it has held. */
 /* Has a write failed because its node used up the capacity, since the disk was empty? */
 bool sim_disk_was_full(const struct sim_disk *disk);
 

@@ -60,6 +60,7 @@ struct sim_disk {
     bool was_full;  /* The node has used up the capacity. */
     uint64_t busy_until_ns;
     uint64_t used_bytes;
+    uint64_t peak_bytes;
     uint64_t uncovered_bytes; /* Written since the last sync began. */
     uint64_t first_change;
     struct disk_list changes; /* struct disk_change */

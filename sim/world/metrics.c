@@ -22,6 +22,8 @@ static void look_at_disk(struct sim_metrics *metrics, const struct sim_env *env)
     struct sim_view view;
     const uint64_t bytes = sim_disk_used_bytes(env->disk);
     metrics->disk_max_bytes = bytes > metrics->disk_max_bytes ? bytes : metrics->disk_max_bytes;
+    const uint64_t peak = sim_disk_peak_bytes(env->disk);
+    metrics->disk_peak_bytes = peak > metrics->disk_peak_bytes ? peak : metrics->disk_peak_bytes;
     if (!env->kind->consensus || !env->up || env->world->failed) {
         return;
     }

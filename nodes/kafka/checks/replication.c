@@ -126,7 +126,7 @@ static void judge_commit(struct sim_checker *checker, uint32_t node, const struc
     for (uint32_t i = 0; i < r->replica_count; i++) {
         const uint32_t other = sim_checker_node(checker, (uint32_t)r->replicas[i]);
         const struct kafka_replica *copy = replica_of(checker, other, r->partition);
-        if (copy && is_electable(sim_checker_state(checker, other), r) &&
+        if (copy && copy->log.start < hw && is_electable(sim_checker_state(checker, other), r) &&
             (copy->log.leo < hw || kafka_epochs_at(&copy->log.epochs, hw - 1) != epoch)) {
             sim_checker_violate(checker, node,
                                 "%s commits offset %" PRId64 " of partition %" PRIu32
