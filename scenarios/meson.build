@@ -77,8 +77,6 @@ scenarios_sources += files(
   'commands/inevitable.c',
   'commands/inevitable_report.c',
   'commands/interrupt.c',
-  'commands/kafka.c',
-  'commands/kafka_plan.c',
   'commands/list.c',
   'commands/options.c',
   'commands/outcome.c',
@@ -102,6 +100,20 @@ scenarios_sources += files(
   'commands/sweep_report.c',
   'commands/tally.c',
   'commands/utf8.c',
+)
+
+# An operator's own Kafka cluster.
+scenarios_sources += files(
+  'cluster/cluster.c',
+  'cluster/cluster_command.c',
+  'cluster/describe.c',
+  'cluster/import.c',
+  'cluster/plan.c',
+  'cluster/predict.c',
+  'cluster/rehearse.c',
+  'cluster/runbook.c',
+  'cluster/stage.c',
+  'cluster/what_if.c',
 )
 
 # A fix judged.

@@ -126,8 +126,3 @@ nodes_sources += files(
   'checks/replication.c',
   'checks/zookeeper.c',
 )
-
-nodes_sources += files(
-  'cluster/cluster.c',
-  'cluster/cluster_loss.c',
-)

@@ -311,22 +311,40 @@ const struct command commands[] = {
      "A NAME after operations, faults, knobs, checks, measures, models or bugs shows only that\n"
      "one.\n",
      command_list},
-    {"kafka", "what-if TOPICS [--racks FILE]  or  plan TOPICS RUNBOOK [--racks FILE]",
+    {"kafka",
+     "import --topics FILE [--racks FILE] [--properties FILE] [--groups FILE] [--version NAME] "
+     "--out CLUSTER.json  or  what-if CLUSTER.json  or  plan CLUSTER.json RUNBOOK [--rate N] "
+     "[--all] [--set PATH=VALUE]",
      "Which partitions of your own Kafka cluster stop if you lose or restart brokers.",
-     "  what-if           the loss of each broker, of each rack, and of each two brokers\n"
-     "  plan              what each step of a runbook does, and a better order if there is one\n"
-     "  --racks FILE      a line for each broker: its id and its rack\n"
+     "  import            writes your cluster as a scenario, which `fallacy run` takes, too\n"
+     "  --topics FILE     what `kafka-topics.sh --describe` printed; - is stdin\n"
+     "  --racks FILE      a line for each broker: its id and its rack, which becomes its zone\n"
+     "  --properties FILE the server.properties of a broker\n"
+     "  --groups FILE     what `kafka-consumer-groups.sh --describe --all-groups` printed\n"
+     "  --version NAME    a kafka.version, such as zk-2.8 or kraft-4.0; else it is guessed\n"
+     "  --out FILE        the scenario\n"
      "\n"
-     "TOPICS is what `kafka-topics.sh --describe` printed, or -. RUNBOOK has a step a line:\n"
-     "  roll 1 2 3        restart them one by one, each when the one before is in sync again\n"
-     "  lose rack b       or lose 4 5: they are down until\n"
-     "  return rack b\n"
-     "  destroy 4         with its disk\n"
-     "`No writes` counts partitions that refuse those with acks=all. Besides, all writes to a\n"
-     "partition with a replica on a broker that dies stop for 7 to 10 s, until it is noticed.\n"
+     "  what-if           tries the loss of each broker, of each zone, and of each two brokers\n"
+     "  plan              simulates a runbook, and looks for a better order of its steps\n"
+     "  --rate N          plan: records a second in all, evenly over the partitions (1000)\n"
+     "  --all             name every partition, and every harmful pair\n"
+     "  --set PATH=VALUE  change the scenario first, such as its seed or a setting\n"
+     "\n"
+     "RUNBOOK has a step a line, for broker ids, `zone NAME` or `all`:\n"
+     "  roll 1 2 3        restart them cleanly, each when the one before is in sync again\n"
+     "  stop 4            a controlled shutdown\n"
+     "  lose zone b       a power cut\n"
+     "  destroy 4         the same, and the disk is gone\n"
+     "  return zone b     start them again, unless they are destroyed\n"
+     "  replace 4         start a destroyed broker with the same id and an empty disk\n"
+     "\n"
+     "`No writes` counts partitions that have a leader but refuse acks=all. The outage is the\n"
+     "longest time that a record waited; it `goes on` if partitions are still stopped.\n"
      "\n"
      "Example:\n"
-     "  kafka-topics.sh --bootstrap-server HOST:9092 --describe | fallacy kafka what-if -\n",
+     "  kafka-topics.sh --bootstrap-server HOST:9092 --describe >topics.txt\n"
+     "  fallacy kafka import --topics topics.txt --racks racks.txt --out cluster.json\n"
+     "  fallacy kafka plan cluster.json runbook.txt --rate 5000\n",
      command_kafka},
     {"compile", "SCENARIO --out FILE.plan",
      "Writes a scenario in the neutral form that needs no JSON library to run.",

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* ---- Settings ---------------------------------------------------------------------------- */
 
@@ -89,12 +90,16 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
             return true;
         }
     }
-    char(*row)[SIM_TEXT_MAX] = load_append(l, at, &l->plan->texts, &l->plan->text_count,
-                                           SIM_TEXTS_MAX, sizeof *l->plan->texts);
+    char *copy = malloc(strlen(text) + 1);
+    char **row = copy ? load_append(l, at, &l->plan->texts, &l->plan->text_count, SIM_TEXTS_MAX,
+                                    sizeof *l->plan->texts)
+                      : NULL;
     if (!row) {
+        l->out_of_memory = l->out_of_memory || !copy;
+        free(copy);
         return false;
     }
-    memcpy(*row, text, strlen(text) + 1);
+    *row = memcpy(copy, text, strlen(text) + 1);
     const int64_t number = l->plan->text_count - 1;
     *value = (struct sim_value){number, number};
     return true;

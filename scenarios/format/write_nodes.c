@@ -77,14 +77,32 @@ void scenario_write_setting(const struct sim_plan *plan, const struct sim_settin
     cJSON_Delete(object);
 }
 
+/* Is the same value written for an earlier group that shares its settings with this one? */
+static bool is_passed_on(const struct sim_plan *plan, const struct sim_plan_node *node,
+                         uint32_t index)
+{
+    const struct sim_node_kind *kind = node->kind;
+    for (uint32_t g = 0; kind->configuration && g < node->group; g++) {
+        const struct sim_plan_node *other = sim_group_node(plan, g);
+        if (other->kind != kind && other->kind->settings == kind->settings &&
+            sim_group_names(plan, node->group, g)) {
+            return kind->settings[index].type != SIM_SETTING_GROUP &&
+                   other->settings[index].low == node->settings[index].low &&
+                   sim_setting_standard(other, index).low != other->settings[index].low;
+        }
+    }
+    return false;
+}
+
 static void write_config(const struct write *w, cJSON *object, const struct sim_plan_node *node)
 {
     cJSON *config = write_object(object, "config");
     for (uint32_t i = 0; i < node->kind->setting_count; i++) {
         const struct sim_setting *setting = &node->kind->settings[i];
         const struct sim_value standard = sim_setting_standard(node, i);
-        if (node->settings[i].low != standard.low || node->settings[i].high != standard.high ||
-            differs_elsewhere(w->plan, node, i)) {
+        const bool is_given =
+            node->settings[i].low != standard.low || node->settings[i].high != standard.high;
+        if ((is_given && !is_passed_on(w->plan, node, i)) || differs_elsewhere(w->plan, node, i)) {
             write_setting(w, config, setting, node->settings[i]);
         }
     }

@@ -55,13 +55,15 @@ static void add_settings(cJSON *group, const struct sim_plan *plan,
     for (uint32_t i = 0; i < node->kind->setting_count; i++) {
         const struct sim_setting *s = &node->kind->settings[i];
         const struct sim_value value = node->settings[i];
-        char text[SIM_TEXT_MAX];
+        char text[1024];
         cJSON *row = add_named_row(settings, s->name);
         (void)snprintf(text, sizeof text, "nodes[%u].config.%s", node->group, s->name);
         cJSON_AddStringToObject(row, "path", text);
         cJSON_AddStringToObject(row, "summary", s->summary ? s->summary : "");
         scenario_write_setting(plan, s, value, text, sizeof text);
-        cJSON_AddStringToObject(row, "value", text);
+        cJSON_AddStringToObject(
+            row, "value",
+            s->type == SIM_SETTING_TEXT && value.low >= 0 ? plan->texts[value.low] : text);
         add_names(row, "choices", s->type == SIM_SETTING_BOOL ? flags : s->choices);
         cJSON_AddBoolToObject(row, "isDefault",
                               value.low == s->standard.low && value.high == s->standard.high);

@@ -41,6 +41,9 @@ void sim_plan_release(struct sim_plan *plan)
     free(plan->script);
     free(plan->links);
     free(plan->administrators);
+    for (uint32_t i = 0; plan->texts && i < plan->text_count; i++) {
+        free(plan->texts[i]);
+    }
     free(plan->texts);
     free(plan->faults);
     free(plan->swarm);
@@ -80,6 +83,9 @@ enum sim_status sim_plan_copy(struct sim_plan *copy, const struct sim_plan *plan
                        sizeof *plan->administrators) &&
             whole;
     whole = copy_array(&copy->texts, plan->text_count, sizeof *plan->texts) && whole;
+    for (uint32_t i = 0; copy->texts && i < plan->text_count; i++) {
+        whole = copy_array(&copy->texts[i], strlen(plan->texts[i]) + 1, 1) && whole;
+    }
     whole = copy_array(&copy->faults, plan->fault_count, sizeof *plan->faults) && whole;
     whole = copy_array(&copy->swarm, plan->swarm_count, sizeof *plan->swarm) && whole;
     whole = copy_array(&copy->fates, plan->fate_count, sizeof *plan->fates) && whole;

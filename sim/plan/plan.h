@@ -26,7 +26,7 @@
 #define SIM_KEYS_MAX 1000000
 #define SIM_SCRIPT_MAX 100000
 #define SIM_TEXTS_MAX 1024
-#define SIM_TEXT_MAX 1024                /* With the closing NUL. */
+#define SIM_TEXT_MAX (4 << 20)           /* With the closing NUL. */
 #define SIM_TIME_MAX (UINT64_C(1) << 62) /* 146 years: sums of two times never wrap. */
 #define SIM_MEMORY_MIN (UINT64_C(1) << 20)
 
@@ -366,7 +366,7 @@ struct sim_plan {
     uint32_t link_count;
     char (*administrators)[SIM_NAME_MAX];
     uint32_t administrator_count;
-    char (*texts)[SIM_TEXT_MAX]; /* Values of settings that are texts. */
+    char **texts; /* Values of settings that are texts. */
     uint32_t text_count;
 
     struct sim_fault *faults;

@@ -322,7 +322,15 @@ static void io_texts(struct sim_codec *c, struct sim_plan *plan)
     const uint32_t count =
         sim_codec_array(c, &plan->texts, &plan->text_count, SIM_TEXTS_MAX, sizeof *plan->texts, 4);
     for (uint32_t i = 0; i < count; i++) {
-        sim_codec_text(c, plan->texts[i], sizeof plan->texts[i]);
+        uint32_t size_bytes = sim_codec_reads(c) ? 0 : (uint32_t)strlen(plan->texts[i]) + 1;
+        if (sim_codec_array(c, &plan->texts[i], &size_bytes, SIM_TEXT_MAX, 1, 1) == 0) {
+            sim_codec_fail(c, SIM_EINVAL);
+            return;
+        }
+        sim_codec_text(c, plan->texts[i], size_bytes);
+        if (strlen(plan->texts[i]) + 1 != size_bytes) {
+            sim_codec_fail(c, SIM_EINVAL);
+        }
     }
 }
 

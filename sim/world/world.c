@@ -538,6 +538,12 @@ bool sim_world_cut(const struct sim_world *world, uint32_t from, uint32_t to)
     return sim_net_is_cut(world, from, to);
 }
 
+const void *sim_world_state(const struct sim_world *world, uint32_t node)
+{
+    assert(node < world->server_count);
+    return world->nodes[node].up ? world->nodes[node].state : NULL;
+}
+
 const struct sim_plan *sim_world_plan(const struct sim_world *world)
 {
     return world->plan;

@@ -95,6 +95,8 @@ struct sim_fault_at_hand {
 bool sim_world_fault_at_hand(const struct sim_world *world, struct sim_fault_at_hand *at_hand);
 /* Are messages from one node to another cut now, by a partition or a firewall? */
 bool sim_world_cut(const struct sim_world *world, uint32_t from, uint32_t to);
+/* The state of a server, for callers that know its kind; NULL while it is down. */
+const void *sim_world_state(const struct sim_world *world, uint32_t node);
 const struct sim_plan *sim_world_plan(const struct sim_world *world);
 uint64_t sim_world_seed(const struct sim_world *world);
 

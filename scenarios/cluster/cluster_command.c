@@ -1,0 +1,185 @@
+/* The command line of `fallacy kafka`. */
+#define _POSIX_C_SOURCE 200809L
+#include <errno.h>
+#include <stdlib.h>
+
+#include "scenarios/cluster/runbook.h"
+#include "scenarios/commands/options.h"
+#include "scenarios/commands/output.h"
+
+/* The text of a file, to be freed; NULL after a message. */
+static char *read_text(const char *file)
+{
+    char *text = NULL;
+    size_t capacity = 0;
+    FILE *stream = strcmp(file, "-") == 0 ? stdin : fopen(file, "r");
+    if (!stream || getdelim(&text, &capacity, '\0', stream) <= 0 || !feof(stream)) {
+        fprintf(stderr, "fallacy kafka: %s: %s\n", file,
+                !stream || ferror(stream) ? strerror(errno)
+                : feof(stream)            ? "the file is empty"
+                                          : "expected a text in UTF-8");
+        free(text);
+        text = NULL;
+    }
+    if (stream && stream != stdin) {
+        (void)fclose(stream);
+    }
+    return text;
+}
+
+static bool complain(const struct cluster *c, const char *file)
+{
+    fprintf(stderr, "fallacy kafka: %s: %s\n", file, c->problem);
+    return false;
+}
+
+/* ---- import -------------------------------------------------------------------------------- */
+
+/* True also if no file is given. */
+static bool take_file(struct cluster *c, const char *file,
+                      bool (*read)(struct cluster *, const char *))
+{
+    char *text = file ? read_text(file) : NULL;
+    const bool good = !file || (text && (read(c, text) || complain(c, file)));
+    free(text);
+    return good;
+}
+
+static bool write_file(const char *file, const char *text)
+{
+    struct output output;
+    if (output_open(&output, file, OUTPUT_TEXT)) {
+        fputs(text, output.stream);
+        if (output_finish(&output)) {
+            return true;
+        }
+    }
+    fprintf(stderr, "fallacy kafka: %s\n", output.error);
+    return false;
+}
+
+static bool import(int argc, char **argv)
+{
+    const char *word, *topics = NULL, *racks = NULL, *groups = NULL, *out = NULL;
+    struct cluster_import how = {0};
+    const struct option_row options[] = {{"topics", OPTION_TEXT, &topics, NULL},
+                                         {"racks", OPTION_TEXT, &racks, NULL},
+                                         {"properties", OPTION_TEXT, &how.properties_file, NULL},
+                                         {"groups", OPTION_TEXT, &groups, NULL},
+                                         {"version", OPTION_TEXT, &how.version, NULL},
+                                         {"out", OPTION_FILE, &out, NULL},
+                                         {NULL, OPTION_FLAG, NULL, NULL}};
+    if (!options_read(options, argc, argv, &word, 1, 1)) {
+        return false;
+    }
+    if (!topics || !out) {
+        fprintf(stderr, "fallacy kafka: import needs --topics FILE and --out CLUSTER.json\n");
+        return false;
+    }
+    const char *const inputs[] = {topics, racks, groups, how.properties_file};
+    for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++) {
+        if (inputs[i] && output_is_same(inputs[i], out)) {
+            fprintf(stderr, "fallacy kafka: --out would replace the input %s\n", inputs[i]);
+            return false;
+        }
+    }
+    struct cluster c = {0};
+    const bool is_read =
+        take_file(&c, racks, cluster_read_racks) && take_file(&c, topics, cluster_read_topics) &&
+        take_file(&c, groups, cluster_read_groups) &&
+        (!how.properties_file || (how.properties = read_text(how.properties_file)));
+    char *text = is_read ? cluster_import(&c, &how) : NULL;
+    const bool good = text && write_file(out, text);
+    if (good) {
+        printf("Wrote %s: %u partitions of %u topics on %u brokers.\n", out, c.partition_count,
+               c.topic_count, c.broker_count);
+    }
+    free(text);
+    free(how.properties);
+    cluster_release(&c);
+    return good;
+}
+
+/* ---- what-if and plan ---------------------------------------------------------------------- */
+
+static bool load(struct cluster *c, struct scenario *scenario, const char *file,
+                 struct option_list sets)
+{
+    const enum sim_status status = scenario_load(scenario, file, sets.items, sets.count);
+    free(sets.items);
+    if (status != SIM_OK) {
+        scenario_print_errors(scenario, stderr);
+        fprintf(stderr,
+                "fallacy kafka: expected a scenario, such as `fallacy kafka import` writes\n");
+        return false;
+    }
+    if (!cluster_from_scenario(c, scenario)) {
+        return complain(c, file);
+    }
+    const struct cluster_harm harm = cluster_harm(c);
+    printf("%u partitions of %u topics on %u brokers", c->partition_count, c->topic_count,
+           c->broker_count);
+    if (cluster_harm_rank(harm) > 0) {
+        printf("; already %u without a leader, and %u that refuse writes", harm.offline,
+               harm.refusing);
+    }
+    printf(". The control plane is assumed to keep its majority.\n");
+    return true;
+}
+
+static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all)
+{
+    struct runbook runbook;
+    if (rate < 1 || rate > 1000000000) {
+        fprintf(stderr, "fallacy kafka: --rate: expected 1 to 1000000000 records a second\n");
+        return false;
+    }
+    char *text = read_text(file);
+    const bool good =
+        text && ((runbook_read(&runbook, c, text) && runbook_plan(&runbook, c, rate, all)) ||
+                 complain(c, file));
+    free(text);
+    return good;
+}
+
+static bool examine(int argc, char **argv, bool plans)
+{
+    const char *words[3];
+    struct option_list sets = {0};
+    uint64_t rate = 1000;
+    bool all = false;
+    const struct option_row options[] = {{"rate", OPTION_U64, &rate, NULL},
+                                         {"all", OPTION_FLAG, &all, NULL},
+                                         {"set", OPTION_LIST, &sets, NULL},
+                                         {NULL, OPTION_FLAG, NULL, NULL}};
+    if (!options_read(plans ? options : options + 1, argc, argv, words, 2 + plans, 2 + plans)) {
+        return false;
+    }
+    struct scenario scenario;
+    struct cluster c = {0};
+    bool good = load(&c, &scenario, words[1], sets);
+    if (good && plans) {
+        good = plan(&c, words[2], rate, all);
+    } else if (good) {
+        cluster_what_if(&c, all);
+    }
+    cluster_release(&c);
+    scenario_release(&scenario);
+    return good;
+}
+
+int command_kafka(int argc, char **argv)
+{
+    const char *verb = argc > 1 ? argv[1] : "";
+    bool good = false;
+    if (strcmp(verb, "import") == 0) {
+        good = import(argc, argv);
+    } else if (strcmp(verb, "plan") == 0 || strcmp(verb, "what-if") == 0 ||
+               strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0) {
+        good = examine(argc, argv, *verb == 'p');
+    } else {
+        fprintf(stderr,
+                "fallacy kafka: expected import, what-if or plan; see fallacy help kafka\n");
+    }
+    return good ? EXIT_MET : EXIT_INPUT;
+}

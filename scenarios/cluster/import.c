@@ -1,0 +1,236 @@
+/* `fallacy kafka import`: a described cluster as a scenario. The draft names the operator's
+ * server.properties; the loader checks it, and the scenario is written with its values instead. */
+#include "scenarios/cluster/cluster.h"
+
+#include <cjson/cJSON.h>
+#include <stdlib.h>
+
+#include "scenarios/format/properties.h"
+#include "scenarios/format/write.h"
+
+#define PRODUCERS_MAX 10
+#define CONSUMERS_MAX 800
+
+struct control_plane {
+    bool zookeeper;
+    bool combined; /* Brokers are controllers, too. */
+    uint32_t count;
+};
+
+static struct control_plane read_control_plane(const struct cluster_import *import)
+{
+    struct control_plane plane = {.count = 3};
+    for (struct properties p = {.rest = import->properties};
+         import->properties && properties_next(&p);) {
+        const bool zookeeper = strcmp(p.key, "zookeeper.connect") == 0;
+        if (zookeeper || strcmp(p.key, "controller.quorum.voters") == 0) {
+            plane.zookeeper |= zookeeper;
+            plane.count = 1;
+            for (const char *at = p.value; *at; at++) {
+                plane.count += *at == ',';
+            }
+        }
+        plane.combined |= strcmp(p.key, "process.roles") == 0 && strstr(p.value, "controller");
+    }
+    plane.zookeeper = import->version ? strncmp(import->version, "zk-", 3) == 0 : plane.zookeeper;
+    return plane;
+}
+
+/* ---- Settings that are texts --------------------------------------------------------------- */
+
+static void write_topics(FILE *text, const struct cluster *c)
+{
+    for (const struct cluster_topic *t = c->topics; t < c->topics + c->topic_count; t++) {
+        fprintf(text, "%s--topic %s%s --replica-assignment", t->first ? "; " : "", t->name,
+                t->configs);
+        for (uint32_t i = 0; i < t->count; i++) {
+            const struct kafka_partition_info *p = &c->partitions[t->first + i].info;
+            for (uint32_t r = 0; r < p->replica_count; r++) {
+                fprintf(text, "%c%d", r ? ':' : i ? ',' : ' ', p->replicas[r] + 1);
+            }
+        }
+    }
+}
+
+static void write_ids(FILE *text, const struct cluster *c)
+{
+    for (uint32_t i = 0; i < c->broker_count; i++) {
+        fprintf(text, "%s%d", i ? " " : "", c->brokers[i].id);
+    }
+}
+
+static void write_set(FILE *text, const struct cluster *c, const char *name, kafka_set set)
+{
+    for (kafka_set left = set; left; left &= left - 1) {
+        fprintf(text, "%s%d", left == set ? name : ",", c->brokers[__builtin_ctzll(left)].id);
+    }
+}
+
+static void write_states(FILE *text, const struct cluster *c)
+{
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        const struct kafka_partition_info *p = &c->partitions[i].info;
+        if (p->leader < 0 || p->isr != kafka_partition_replicas(p)) {
+            fprintf(text, "Topic: %s Partition: %u Leader: %d", c->topics[p->topic].name,
+                    c->partitions[i].number, p->leader < 0 ? -1 : c->brokers[p->leader].id);
+            write_set(text, c, " Isr: ", p->isr);
+            write_set(text, c, " Elr: ", p->elr);
+            write_set(text, c, " LastKnownElr: ", kafka_bit(p->last_known));
+            fputc('\n', text);
+        }
+    }
+}
+
+static void add_text(cJSON *config, const char *key, const struct cluster *c,
+                     void (*write)(FILE *, const struct cluster *))
+{
+    char *text;
+    size_t size;
+    FILE *stream = cluster_text(&text, &size);
+    write(stream, c);
+    (void)fclose(stream);
+    if (size > 0) {
+        cJSON_AddStringToObject(config, key, text);
+    }
+    free(text);
+}
+
+/* ---- Nodes --------------------------------------------------------------------------------- */
+
+/* The zone of each broker, or each zone once; NULL if they are unknown. */
+static cJSON *zones_of(const struct cluster *c, bool each_broker)
+{
+    cJSON *zones = c->brokers[0].zone[0] ? cJSON_CreateArray() : NULL;
+    for (int32_t i = 0; zones && i < (int32_t)c->broker_count; i++) {
+        const kafka_set zone = cluster_zone(c, c->brokers[i].zone);
+        if (each_broker || (zone & -zone) == kafka_bit(i)) {
+            cJSON_AddItemToArray(zones, cJSON_CreateString(c->brokers[i].zone));
+        }
+    }
+    return zones;
+}
+
+/* Returns its config. Takes `zones`. */
+static cJSON *add_group(cJSON *root, const char *kind, const char *name, uint32_t count,
+                        cJSON *zones)
+{
+    cJSON *node = cJSON_CreateObject();
+    cJSON_AddItemToArray(cJSON_GetObjectItem(root, "nodes"), node);
+    cJSON_AddStringToObject(node, "kind", kind);
+    cJSON_AddStringToObject(node, "name", name);
+    cJSON_AddNumberToObject(node, "count", count);
+    cJSON_AddItemToObject(node, "zones", zones);
+    return cJSON_AddObjectToObject(node, "config");
+}
+
+static void add_servers(cJSON *root, const struct cluster *c, const struct cluster_import *import)
+{
+    const struct control_plane plane = read_control_plane(import);
+    const char *name = plane.zookeeper ? "zookeeper" : "controller";
+    const char *guess = plane.zookeeper ? "zk-3.9" : c->elr ? "kraft-4.x" : "kraft-3.9";
+    (void)add_group(root, plane.zookeeper ? "zookeeper" : "kafka_controller", name, plane.count,
+                    zones_of(c, false));
+    cJSON *config = add_group(root, "kafka_broker", "broker", c->broker_count, zones_of(c, true));
+    cJSON_AddStringToObject(
+        config, plane.zookeeper ? "zookeeper.connect" : "controller.quorum.bootstrap.servers",
+        name);
+    cJSON_AddStringToObject(config, "kafka.version", import->version ? import->version : guess);
+    add_text(config, "topics", c, write_topics);
+    add_text(config, "imported.broker.ids", c, write_ids);
+    add_text(config, "imported.partition.states", c, write_states);
+    if (import->properties_file) {
+        cJSON_AddStringToObject(config, "server.properties", import->properties_file);
+    }
+    if (c->broker_count < 3) {
+        cJSON_AddNumberToObject(config, "offsets.topic.replication.factor", c->broker_count);
+    }
+    if (!import->version) {
+        printf("The version is assumed to be %s; --version names another.\n", guess);
+    }
+    if (plane.combined) {
+        printf("Controllers get machines of their own here. Yours run on brokers, and elect no "
+               "leaders once half of them are down.\n");
+    }
+}
+
+static cJSON *add_clients(cJSON *root, const struct cluster *c, const char *kind, const char *name,
+                          uint32_t count, uint32_t topic)
+{
+    cJSON *config = add_group(root, kind, name, count, zones_of(c, false));
+    cJSON_AddStringToObject(config, "bootstrap.servers", "broker");
+    cJSON_AddStringToObject(config, "topic", c->topics[topic].name);
+    return config;
+}
+
+static void add_load(cJSON *root, const struct cluster *c)
+{
+    char name[SIM_NAME_MAX];
+    for (uint32_t t = 0, count = 0; t < c->topic_count && count < PRODUCERS_MAX; t++) {
+        if (c->topics[t].name[0] != '_') {
+            (void)snprintf(name, sizeof name, "producer%u", ++count);
+            cJSON *config = add_clients(root, c, "kafka_producer", name, 1, t);
+            cJSON_AddNumberToObject(config, "throughput", 20);
+            cJSON_AddNumberToObject(config, "keys", 100000);
+        }
+    }
+    for (uint32_t g = 0, count = 0; g < c->group_count; g++) {
+        const struct cluster_group *group = &c->groups[g];
+        count += group->member_count;
+        if (count > CONSUMERS_MAX) {
+            printf("There is no room for the consumer groups from %s on.\n", group->name);
+            break;
+        }
+        (void)snprintf(name, sizeof name, "group%u_consumer", g + 1);
+        cJSON_AddStringToObject(
+            add_clients(root, c, "kafka_consumer", name, group->member_count, group->topic),
+            "group.id", group->name);
+    }
+}
+
+/* They run at first, so that their replicas can be created. */
+static void stop_brokers_that_are_down(cJSON *root, const struct cluster *c)
+{
+    for (kafka_set left = c->down; left; left &= left - 1) {
+        char fault[100];
+        const int place = __builtin_ctzll(left);
+        (void)snprintf(fault, sizeof fault,
+                       "{\"at\": \"10s\", \"command\": {\"of\": \"broker%.0d\", \"name\": "
+                       "\"controlled_shutdown\"}}",
+                       c->broker_count > 1 ? place + 1 : 0);
+        cJSON_AddItemToArray(cJSON_GetObjectItem(root, "faults"), cJSON_Parse(fault));
+        printf("Broker %d is in sync nowhere, so it counts as down.\n", c->brokers[place].id);
+    }
+}
+
+char *cluster_import(const struct cluster *c, const struct cluster_import *import)
+{
+    static const struct scenario_words words = {
+        .title = "An imported Kafka cluster",
+        .why = "Add faults and run it, or ask fallacy kafka what-if and fallacy kafka plan. The "
+               "node broker1 has the first of imported.broker.ids, and so on.",
+        .answer = "{offline_partitions} partitions have no leader, and {refusing_partitions} "
+                  "refuse writes."};
+    cJSON *root =
+        cJSON_Parse("{\"title\": \"Draft\", \"why\": \"Draft\", \"duration\": \"60s\", \"memory\": "
+                    "\"1GiB\", \"topology\": {}, \"nodes\": [], \"faults\": []}");
+    cJSON_AddItemToObject(cJSON_GetObjectItem(root, "topology"), "zones", zones_of(c, false));
+    add_servers(root, c, import);
+    add_load(root, c);
+    stop_brokers_that_are_down(root, c);
+    char *draft = cJSON_PrintUnformatted(root);
+    char *text = NULL;
+    const char *problem = "out of memory";
+    struct scenario scenario = {0};
+    if (draft && scenario_parse(&scenario, "draft", draft, strlen(draft), NULL, 0) == SIM_OK) {
+        scenario_print_notes(&scenario, stdout);
+        text = scenario_write(&scenario.plan, &words, &problem);
+    }
+    for (size_t i = 0; !text && (i == 0 || i < scenario.error_count); i++) {
+        fprintf(stderr, "fallacy kafka: %s\n",
+                scenario.error_count ? scenario.errors[i].message : problem);
+    }
+    scenario_release(&scenario);
+    cJSON_free(draft);
+    cJSON_Delete(root);
+    return text;
+}

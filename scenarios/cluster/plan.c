@@ -1,0 +1,107 @@
+/* `fallacy kafka plan`: the steps of a runbook as given, and in a better order. */
+#include "scenarios/cluster/runbook.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+struct report {
+    struct cluster state; /* Predicted, to see which replicas are destroyed. */
+    bool *gone;           /* By partition: all its replicas are. */
+    bool all;
+    bool lost; /* The last table has lost records. */
+};
+
+static uint32_t count_of(const struct cluster *c, const bool *marked)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        count += marked[i];
+    }
+    return count;
+}
+
+static void print_step(void *context, const struct runbook_step *step,
+                       const struct runbook_result *result)
+{
+    struct report *r = context;
+    struct cluster *c = &r->state;
+    const kafka_set concerned = cluster_concerned(c, step->action, step->brokers);
+    char outage[32] = "goes on";
+    if (!result->outage_lasts) {
+        (void)snprintf(outage, sizeof outage, "%.1f s", (double)result->outage_ns / SIM_S);
+    }
+    printf("%-28s%10u %10u %13" PRIu64 " %9s\n", step->text, count_of(c, result->offline),
+           count_of(c, result->refusing), result->lost, outage);
+    if (!concerned) {
+        printf("    changes nothing: these brokers are %s\n",
+               step->brokers & c->destroyed ? "destroyed; `replace` starts them empty"
+               : step->brokers & c->down    ? "down"
+                                            : "up");
+    }
+    (void)cluster_apply(c, step->action, step->brokers);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        const kafka_set replicas = kafka_partition_replicas(&c->partitions[i].info);
+        r->gone[i] = (replicas & concerned) && !(replicas & ~c->destroyed);
+    }
+    cluster_print_names(c, "no leader", result->offline, r->all);
+    cluster_print_names(c, "no writes", result->refusing, r->all);
+    cluster_print_names(c, "records lost", result->lossy, r->all);
+    cluster_print_names(c, "every replica destroyed, with all older records", r->gone, r->all);
+    r->lost |= result->lost > 0;
+    (void)fflush(stdout);
+}
+
+static bool print_table(const struct runbook *runbook, struct cluster *c,
+                        const struct runbook_rehearsal *rehearsal)
+{
+    struct report *r = rehearsal->context;
+    r->state = cluster_fork(c);
+    r->gone = cluster_alloc(c->partition_count, sizeof *r->gone);
+    printf("%-28s%10s %10s %13s %9s\n", "step", "no leader", "no writes", "records lost", "outage");
+    const bool good = runbook_rehearse(runbook, c, rehearsal);
+    free(r->state.partitions);
+    free(r->gone);
+    return good;
+}
+
+bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all)
+{
+    struct report report = {.all = all};
+    const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
+    const uint64_t already = cluster_harm_rank(cluster_harm(c));
+    const uint64_t given = runbook_harm(runbook, c);
+    printf("The load is %" PRIu64
+           " records a second with acks=all, from a minute before the first step on.\n\n",
+           rate);
+    if (!print_table(runbook, c, &rehearsal)) {
+        return false;
+    }
+    if (given <= already) {
+        printf("\nNo step stops a partition beyond its failover%s.\n",
+               report.lost ? ", but records are lost" : "");
+        return true;
+    }
+    struct runbook reordered = *runbook;
+    const bool exhaustive = runbook_reorder(&reordered, c);
+    const uint64_t least = runbook_harm(&reordered, c);
+    if (least <= already) {
+        printf("\nThis order avoids the harm:\n");
+        return print_table(&reordered, c, &rehearsal);
+    }
+    printf(exhaustive
+               ? "\nNo order of these steps avoids the harm.\n"
+               : "\nNo order was found that avoids the harm; there are too many to try all.\n");
+    struct runbook replacing;
+    if (runbook_replace_at_once(&replacing, runbook, c)) {
+        (void)runbook_reorder(&replacing, c);
+        if (runbook_harm(&replacing, c) < least) {
+            printf("It helps to replace each broker before the next is destroyed:\n");
+            return print_table(&replacing, c, &rehearsal);
+        }
+    }
+    if (least < given) {
+        printf("This order does less:\n");
+        return print_table(&reordered, c, &rehearsal);
+    }
+    return true;
+}

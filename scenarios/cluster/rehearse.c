@@ -1,0 +1,188 @@
+/* Runs the stage of a runbook, and inspects the brokers after each phase. */
+#include <stdlib.h>
+
+#include "nodes/kafka/apps/load.h"
+#include "nodes/kafka/broker/broker.h"
+#include "scenarios/cluster/stage.h"
+#include "scenarios/commands/runner.h"
+
+#define RATE_MAX 1000 /* Simulated records a second; above it each stands for several. */
+
+struct acked { /* A batch. */
+    uint32_t partition;
+    int32_t epoch;
+    int64_t offset;
+    uint32_t count; /* 0 once it is counted as lost. */
+};
+
+struct partition {                      /* Of the run. */
+    const struct kafka_replica *leader; /* When it was last observed; NULL: none. */
+    int64_t ends[KAFKA_REPLICAS_MAX];   /* Of each replica's log, when it was last seen. */
+};
+
+struct watch {
+    const struct cluster *cluster;
+    struct stage stage;
+    struct sim_world *world;
+    struct acked *acked;
+    uint32_t acked_count;
+    struct partition *partitions;
+    uint64_t step_ns; /* When the step began. */
+    struct runbook_result result;
+};
+
+static const struct kafka_partition_info *info_of(const struct watch *w, uint32_t partition)
+{
+    return &w->cluster->partitions[w->stage.origins[partition]].info;
+}
+
+/* Note the leader and the ends of the logs. A broker's place is its node number. */
+static void observe(struct watch *w, uint32_t partition)
+{
+    const struct kafka_partition_info *info = info_of(w, partition);
+    struct partition *p = &w->partitions[partition];
+    p->leader = NULL;
+    for (uint32_t i = 0; i < info->replica_count; i++) {
+        const struct kafka_broker *broker = sim_world_state(w->world, (uint32_t)info->replicas[i]);
+        const struct kafka_slot *slot = broker ? kafka_slot(broker, partition) : NULL;
+        if (slot) {
+            p->ends[i] = slot->replica.log.leo;
+            p->leader = slot->replica.role == KAFKA_LEADER ? &slot->replica : p->leader;
+        }
+    }
+}
+
+static void told(void *context, const struct sim_told *told)
+{
+    struct watch *w = context;
+    if (told->kind != &kafka_producer_kind || told->tell != KAFKA_TELL_ACKED) {
+        return;
+    }
+    const uint64_t *words = told->words;
+    const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;
+    const uint64_t waited_ns = words[5] < in_step_ns ? words[5] : in_step_ns;
+    w->result.outage_ns = waited_ns > w->result.outage_ns ? waited_ns : w->result.outage_ns;
+    if ((int64_t)words[1] >= 0) {
+        struct acked *a = cluster_append(&w->acked, &w->acked_count, sizeof *a);
+        *a = (struct acked){.partition = (uint32_t)words[0],
+                            .offset = (int64_t)words[1],
+                            .epoch = (int32_t)words[2],
+                            .count = (uint32_t)words[3]};
+        observe(w, a->partition);
+    }
+}
+
+/* ---- Inspections --------------------------------------------------------------------------- */
+
+static void inspect_partition(struct watch *w, uint32_t number, kafka_set destroyed)
+{
+    const uint32_t origin = w->stage.origins[number];
+    const struct kafka_partition_info *info = info_of(w, number);
+    struct partition *p = &w->partitions[number];
+    observe(w, number);
+    for (uint32_t i = 0; i < info->replica_count; i++) {
+        p->ends[i] = destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
+    }
+    const bool refuses = p->leader && kafka_may_append(p->leader, true) != KAFKA_NONE;
+    w->result.offline[origin] |= !p->leader;
+    w->result.refusing[origin] =
+        (w->result.refusing[origin] || refuses) && !w->result.offline[origin];
+    w->result.outage_lasts |= !p->leader || refuses;
+}
+
+/* The leader's log decides; where none leads, a record is kept if any replica has it. */
+static bool is_kept(const struct watch *w, const struct acked *a)
+{
+    const struct partition *p = &w->partitions[a->partition];
+    if (p->leader) {
+        const struct kafka_log *log = &p->leader->log;
+        return a->offset < log->start ||
+               (a->offset < log->leo && kafka_epochs_at(&log->epochs, a->offset) == a->epoch);
+    }
+    bool kept = false;
+    for (uint32_t i = 0; i < KAFKA_REPLICAS_MAX; i++) {
+        kept = kept || a->offset < p->ends[i];
+    }
+    return kept;
+}
+
+static void inspect(struct watch *w, kafka_set destroyed)
+{
+    w->result.outage_lasts = false;
+    for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
+        inspect_partition(w, i, destroyed);
+    }
+    for (uint32_t i = 0; i < w->acked_count; i++) {
+        struct acked *a = &w->acked[i];
+        if (a->count > 0 && !is_kept(w, a)) {
+            w->result.lost += a->count;
+            w->result.lossy[w->stage.origins[a->partition]] = true;
+            a->count = 0;
+        }
+    }
+}
+
+/* ---- The run ------------------------------------------------------------------------------- */
+
+static void begin_step(struct watch *w, uint64_t now_ns)
+{
+    const uint32_t count = w->cluster->partition_count;
+    free(w->result.offline);
+    bool *lists = cluster_alloc(count, 3 * sizeof *lists);
+    w->result = (struct runbook_result){
+        .offline = lists, .refusing = lists + count, .lossy = lists + 2 * count};
+    w->step_ns = now_ns;
+}
+
+static bool run_phases(struct watch *w, struct runner *runner, const struct runbook *runbook,
+                       const struct runbook_rehearsal *rehearsal)
+{
+    if (runner_go(runner, w->world, STAGE_WARM_UP_NS) != RUNNER_UNTIL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
+        observe(w, i);
+    }
+    begin_step(w, STAGE_WARM_UP_NS);
+    for (uint32_t i = 0; i < w->stage.phase_count; i++) {
+        const struct stage_phase *phase = &w->stage.phases[i];
+        if (runner_go(runner, w->world, phase->end_ns) != RUNNER_UNTIL) {
+            return false;
+        }
+        inspect(w, phase->destroyed);
+        if (i + 1 == w->stage.phase_count || phase[1].step != phase->step) {
+            w->result.lost = rehearsal->rate > RATE_MAX
+                                 ? sim_muldiv64(w->result.lost, rehearsal->rate, RATE_MAX)
+                                 : w->result.lost;
+            rehearsal->step_done(rehearsal->context, &runbook->steps[phase->step], &w->result);
+            begin_step(w, phase->end_ns);
+        }
+    }
+    return true;
+}
+
+bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
+                      const struct runbook_rehearsal *rehearsal)
+{
+    struct watch w = {.cluster = c,
+                      .partitions = cluster_alloc(c->partition_count, sizeof *w.partitions)};
+    const struct sim_sink sink = {.context = &w, .told = told};
+    const struct sim_plan *plan = &w.stage.scenario.plan;
+    struct runner runner = {0};
+    bool good =
+        stage_init(&w.stage, runbook, c, rehearsal->rate < RATE_MAX ? rehearsal->rate : RATE_MAX);
+    if (good &&
+        !(runner_init(&runner, plan) &&
+          runner_begin(&runner, plan, c->scenario->plan.seed, &sink, &w.world) == RUNNER_UNTIL &&
+          run_phases(&w, &runner, runbook, rehearsal))) {
+        good = cluster_fail(c, 0, "the simulation ended early: %s",
+                            *runner.problem ? runner.problem
+                                            : "a node failed, or there are too many events");
+    }
+    runner_release(&runner);
+    stage_release(&w.stage);
+    free(w.result.offline);
+    free(w.partitions);
+    free(w.acked);
+    return good;
+}
