@@ -14,6 +14,7 @@ static const struct {
     [EXPORT_SHIVIZ] = {"shiviz", RECORDING_TRACE, export_shiviz},
     [EXPORT_PERFETTO] = {"perfetto", RECORDING_TRACE, export_perfetto},
     [EXPORT_CSV] = {"csv", RECORDING_OUTCOME, export_csv},
+    [EXPORT_PCAP] = {"pcap", RECORDING_OUTCOME, NULL},
 };
 
 const char *export_format_name(enum export_format format)
@@ -93,6 +94,7 @@ enum sim_status export_write(struct reading *reading, const struct export_reques
                        .out = out,
                        .error = error,
                        .error_bytes = error_bytes};
+    assert(formats[request->format].write);
     const enum sim_status status = formats[request->format].write(&x);
     if (status == SIM_OK && (fflush(out) != 0 || ferror(out))) {
         return export_fail(&x, SIM_EIO, "cannot write: %s", strerror(errno));

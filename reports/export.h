@@ -20,6 +20,7 @@ enum export_format {
     EXPORT_SHIVIZ,
     EXPORT_PERFETTO,
     EXPORT_CSV,
+    EXPORT_PCAP, /* Not for export_write(): it needs the run itself (scenarios/capture/). */
     EXPORT_FORMAT_COUNT
 };
 const char *export_format_name(enum export_format format);

@@ -59,6 +59,7 @@ if get_option('core_only')
 endif
 cjson_dep = dependency('libcjson')
 zlib_dep = dependency('zlib')
+isal_dep = dependency('libisal')
 
 # What is done with one.
 scenarios_sources += files(
@@ -116,6 +117,15 @@ scenarios_sources += files(
   'cluster/what_if.c',
 )
 
+# Kafka's traffic as a pcap file.
+scenarios_sources += files(
+  'capture/apis.c',
+  'capture/capture.c',
+  'capture/encoding.c',
+  'capture/layout.c',
+  'capture/template.c',
+)
+
 # A fix judged.
 scenarios_sources += files(
   'confirm/before.c',
@@ -152,6 +162,6 @@ scenarios_sources += files(
 
 scenarios_lib = static_library('scenarios', scenarios_sources, scenario_data,
   c_args: ['-DFALLACY_VERSION="' + meson.project_version() + '"'],
-  dependencies: [nodes_dep, reports_dep, cjson_dep, zlib_dep], include_directories: root_inc)
+  dependencies: [nodes_dep, reports_dep, cjson_dep, zlib_dep, isal_dep], include_directories: root_inc)
 scenarios_dep = declare_dependency(link_with: scenarios_lib,
-  dependencies: [sim_dep, nodes_dep, reports_dep, cjson_dep, zlib_dep])
+  dependencies: [sim_dep, nodes_dep, reports_dep, cjson_dep, zlib_dep, isal_dep])

@@ -115,6 +115,7 @@ if not get_option('core_only')
     'kafka_questions': [scenarios_dep],
     'kafka_bugs': [scenarios_dep],
     'kafka_clients': [scenarios_dep],
+    'kafka_capture': [scenarios_dep],
     'kafka_cluster': [scenarios_dep],
     'own_operations': [scenarios_dep],
     'cap_stores': [scenarios_dep],

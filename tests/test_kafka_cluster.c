@@ -1,19 +1,40 @@
-/* Clusters as printed by Kafka's tools, and their state after a loss, which must agree with a full
- * run. */
-#include "nodes/kafka/cluster/cluster.h"
+/* `fallacy kafka`: clusters as Kafka's tools print them, predictions against full runs, and plans.
+ */
+#include "scenarios/cluster/runbook.h"
 #include "sim/base/rng.h"
-#include "sim/check/figure.h"
+#include "tests/command_line.h"
 #include "tests/scenarios.h"
 
-static struct kafka_cluster cluster;
+#define K33 "scenarios/kafka/K33/"
+#define IMPORT "kafka import --topics " K33 "topics.txt --racks " K33 "racks.txt --out $D/c.json"
+#define HEADER(count) "Topic: a\tPartitionCount: " #count "\tConfigs: min.insync.replicas=2\n"
+#define PARTITION(number, rest) "\tTopic: a\tPartition: " #number "\tLeader: " rest
+#define HEALTHY "1\tReplicas: 1,2,3\tIsr: 1,2,3\n"
 
-static bool reads(const char *text)
+static struct cluster cluster;
+static struct scenario scenario;
+static struct runbook runbook;
+
+static void release(void)
 {
-    kafka_cluster_release(&cluster);
-    return kafka_cluster_read(&cluster, text);
+    cluster_release(&cluster);
+    scenario_release(&scenario);
 }
 
-Test(kafka_cluster, reads_the_output_of_any_version)
+TestSuite(kafka_cluster, .init = make_folder, .fini = remove_folder);
+
+static void import(const char *described, const char *version)
+{
+    cr_assert(cluster_read_topics(&cluster, described), "%s", cluster.problem);
+    char *text = cluster_import(&cluster, &(struct cluster_import){.version = version});
+    cr_assert(text);
+    cluster_release(&cluster);
+    must_parse(&scenario, text);
+    free(text);
+    cr_assert(cluster_from_scenario(&cluster, &scenario), "%s", cluster.problem);
+}
+
+Test(kafka_cluster, reads_the_output_of_any_version_in_any_order)
 {
     static const char *const outputs[] = {
         "Topic: a\tTopicId: x\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: "
@@ -31,125 +52,166 @@ Test(kafka_cluster, reads_the_output_of_any_version)
         "LastKnownElr:\n"
         "Topic: a   PartitionCount: 2   ReplicationFactor: 2   Configs: min.insync.replicas=2\n"};
     for (size_t i = 0; i < sizeof outputs / sizeof *outputs; i++) {
-        cr_assert(reads(outputs[i]), "%zu: %s", i, cluster.problem);
+        import(outputs[i], "kraft-4.x");
         cr_expect_eq(cluster.broker_count, 2);
         cr_expect_eq(cluster.brokers[0].id, 7);
         cr_expect_eq(cluster.topics[0].min_isr, 2);
-        for (uint32_t p = 0; p < 2; p++) {
-            cr_expect_eq(kafka_cluster_service(&cluster, p),
-                         cluster.partitions[p].number == 0 ? KAFKA_SERVES : KAFKA_OFFLINE, "%zu",
-                         i);
-        }
+        cr_expect_eq(cluster_service(&cluster, 0), CLUSTER_SERVES, "%zu", i);
+        cr_expect_eq(cluster_service(&cluster, 1), CLUSTER_OFFLINE, "%zu", i);
+        release();
     }
-    kafka_cluster_release(&cluster);
 }
 
 Test(kafka_cluster, says_what_is_wrong)
 {
     static const char *const wrong[][2] = {
-        {"", "there is no partition"},
         {"Error while executing topic command\n", "there is no partition"},
-        {"Topic: a\tPartitionCount: 2\n\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n",
+        {HEADER(2) PARTITION(0, HEALTHY),
          "a has 2 partitions, and 1 are listed; is the output cut off?"},
-        {"\tTopic: a\tPartition: 0\tLeader: 1\tRepl", "line 1: the partition has no Replicas"},
-        {"\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1", "line 1: the partition has no Isr"},
-        {"Topic: a\tPartitionCount: 1\tConfigs: min.insync.replicas=x\n", "line 1: min.insync"}};
+        {HEADER(2) PARTITION(0, HEALTHY) PARTITION(0, HEALTHY), "a-0 is listed twice"},
+        {HEADER(2) PARTITION(1, HEALTHY), "a-0 is missing"},
+        {PARTITION(0, HEALTHY), "a has no line with PartitionCount"},
+        {HEADER(1) PARTITION(0, "1\tRepl"), "line 2: the line has no Replicas"},
+        {HEADER(1) PARTITION(0, "1\tReplicas: 1,1\tIsr: 1\n"), "line 2: Replicas: expected"},
+        {HEADER(1) PARTITION(0, "1\tReplicas: 1\tIsr: 1,2\n"), "line 2: Isr and Elr must"},
+        {HEADER(1) PARTITION(0, "2\tReplicas: 1,2\tIsr: 1\n"), "line 2: expected a Leader"},
+    };
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
-        cr_expect(!reads(wrong[i][0]), "%zu", i);
-        cr_expect(strncmp(cluster.problem, wrong[i][1], strlen(wrong[i][1])) == 0, "%s",
-                  cluster.problem);
+        cr_expect(!cluster_read_topics(&cluster, wrong[i][0]), "%zu", i);
+        cr_expect(strstr(cluster.problem, wrong[i][1]), "%zu: %s", i, cluster.problem);
+        cluster_release(&cluster);
     }
-    kafka_cluster_release(&cluster);
 }
 
-/* A broker that left while two were in sync lacks what they wrote since. */
-Test(kafka_cluster, dies_with_those_who_were_in_sync)
+Test(kafka_cluster, refuses_a_topic_that_is_cut_off_at_any_byte)
 {
-    cr_assert(reads("Topic: a\tPartitionCount: 1\tConfigs: min.insync.replicas=2\n"
-                    "Topic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\n"));
-    kafka_cluster_lose(&cluster, 1, false);
-    cr_expect_eq(kafka_cluster_service(&cluster, 0), KAFKA_SERVES);
-    kafka_cluster_lose(&cluster, 2, false);
-    cr_expect_eq(kafka_cluster_service(&cluster, 0), KAFKA_REFUSES);
-    kafka_cluster_lose(&cluster, 2 + 4, true);
-    kafka_cluster_return(&cluster, 1 + 2);
-    cr_expect_eq(kafka_cluster_service(&cluster, 0), KAFKA_DEAD);
-    kafka_cluster_release(&cluster);
+    char text[] = HEADER(2) PARTITION(0, HEALTHY) PARTITION(1, HEALTHY);
+    for (size_t end = sizeof text - 2; end-- > 0;) {
+        text[end] = '\0';
+        cr_expect(!cluster_read_topics(&cluster, text), "%s", text);
+        cluster_release(&cluster);
+    }
 }
 
 /* ---- Against full runs --------------------------------------------------------------------- */
 
-enum { BROKERS = 6, PARTITIONS = 12 };
-
-static void draw_replicas(struct sim_rng *rng, uint32_t replicas[3])
+/* Six brokers; topics with 2 and 3 replicas, with and without unclean elections. */
+static char *draw_cluster(struct sim_rng *rng)
 {
-    for (uint32_t i = 0; i < 3; i++) {
-        bool again = true;
-        while (again) {
-            replicas[i] = 1 + sim_rng_u32(rng) % BROKERS;
-            again = (i > 0 && replicas[i] == replicas[0]) || (i > 1 && replicas[i] == replicas[1]);
+    char *text;
+    size_t size;
+    FILE *out = cluster_text(&text, &size);
+    for (int t = 0; t < 3; t++) {
+        fprintf(out, "Topic: t%d PartitionCount: 6 Configs: min.insync.replicas=%d%s\n", t,
+                t == 1 ? 1 : 2, t == 2 ? ",unclean.leader.election.enable=true" : "");
+        for (uint32_t p = 0; p < 6; p++) {
+            char replicas[40];
+            const uint32_t second = (p + 1 + sim_rng_u32(rng) % 2) % 6;
+            const uint32_t third = (p + 3 + sim_rng_u32(rng) % 3) % 6;
+            const bool lags = t == 0 && sim_rng_u32(rng) % 3 == 0;
+            (void)snprintf(replicas, sizeof replicas, "%u,%u,%u", p, second, third);
+            replicas[t == 1 ? 3 : 5] = 0;
+            fprintf(out, "Topic: t%d Partition: %u Leader: %u Replicas: %s Isr: %.*s\n", t, p, p,
+                    replicas, lags ? 3 : 5, replicas);
         }
     }
+    (void)fclose(out);
+    return text;
 }
 
-static void compare(uint64_t seed)
+static void compare_step(void *context, const struct runbook_step *step,
+                         const struct runbook_result *result)
 {
-    struct sim_rng rng;
-    sim_rng_seed(&rng, seed, 1);
-    char assignment[PARTITIONS * 6 + 1];
-    char described[PARTITIONS * 80 + 100];
-    int a = 0;
-    int d = snprintf(described, sizeof described, "Topic: t\tPartitionCount: %d\tConfigs: %s\n",
-                     PARTITIONS, "min.insync.replicas=2");
-    for (int p = 0; p < PARTITIONS; p++) {
-        uint32_t r[3];
-        draw_replicas(&rng, r);
-        a += snprintf(assignment + a, sizeof assignment - (size_t)a, "%s%u:%u:%u", p ? "," : "",
-                      r[0], r[1], r[2]);
-        d += snprintf(described + d, sizeof described - (size_t)d,
-                      "Topic: t\tPartition: %d\tLeader: %u\tReplicas: %u,%u,%u\tIsr: %u,%u,%u\n", p,
-                      r[0], r[0], r[1], r[2], r[0], r[1], r[2]);
+    struct cluster *predicted = context;
+    (void)cluster_apply(predicted, step->action, step->brokers);
+    for (uint32_t i = 0; i < predicted->partition_count; i++) {
+        const enum cluster_service seen = result->offline[i]    ? CLUSTER_OFFLINE
+                                          : result->refusing[i] ? CLUSTER_REFUSES
+                                                                : CLUSTER_SERVES;
+        cr_expect_eq(cluster_service(predicted, i), seen, "seed %d, %s: partition %u",
+                     (int)scenario.plan.seed, step->text, i);
     }
-    uint32_t lost[3];
-    char text[2000];
-    draw_replicas(&rng, lost);
-    (void)snprintf(text, sizeof text,
-                   HEAD
-                   "\"nodes\": [{\"kind\": \"kafka_controller\", \"name\": \"c\", \"count\": 1,"
-                   "\"config\": {\"topics\": \"--topic t --replica-assignment %s --config "
-                   "min.insync.replicas=2\"}}, {\"kind\": \"kafka_broker\", \"name\": \"b\","
-                   "\"count\": %d, \"config\": {\"controller.quorum.bootstrap.servers\": "
-                   "\"c\"}}], \"faults\": [{\"at\": \"5s\", \"kill\": [\"b%u\", \"b%u\", "
-                   "\"b%u\"]}]}",
-                   assignment, BROKERS, lost[0], lost[1], seed % 2 ? lost[1] : lost[2]);
-    struct scenario scenario;
-    struct runner runner = {0};
-    must_parse(&scenario, text);
-    scenario.plan.duration_ns = 20 * SIM_S;
-    cr_assert(runner_init(&runner, &scenario.plan), "%s", runner.problem);
-    const struct sim_world *world = must_run(&runner, &scenario.plan, seed, NULL);
-    cr_assert(reads(described), "%s", cluster.problem);
-    kafka_set gone = 0;
-    for (uint32_t i = 0; i < 3u - seed % 2; i++) {
-        gone |= kafka_bit(kafka_cluster_broker(&cluster, (int32_t)lost[i]));
-    }
-    kafka_cluster_lose(&cluster, gone, false);
-    uint64_t count[KAFKA_DEAD + 1] = {0};
-    for (uint32_t i = 0; i < cluster.partition_count; i++) {
-        count[kafka_cluster_service(&cluster, i)]++;
-    }
-    cr_expect_eq(sim_figure_named(world, "offline_partitions").value, count[KAFKA_OFFLINE], "%s",
-                 text);
-    cr_expect_eq(sim_figure_named(world, "refusing_partitions").value, count[KAFKA_REFUSES], "%s",
-                 text);
-    runner_release(&runner);
-    scenario_release(&scenario);
-    kafka_cluster_release(&cluster);
 }
 
-Test(kafka_cluster, is_left_as_in_a_full_run)
+Test(kafka_cluster, predicts_each_partition_as_a_full_run_leaves_it)
 {
-    for (uint64_t seed = 1; seed <= 20; seed++) {
-        compare(seed);
+    static const char *const versions[] = {"kraft-4.x", "kraft-3.6", "zk-2.8"};
+    for (uint64_t seed = 1; seed <= 9; seed++) {
+        struct sim_rng rng;
+        char steps[100];
+        sim_rng_seed(&rng, seed, 1);
+        char *described = draw_cluster(&rng);
+        import(described, versions[seed % 3]);
+        free(described);
+        scenario.plan.seed = seed;
+        const uint32_t draw = sim_rng_u32(&rng);
+        (void)snprintf(steps, sizeof steps, "lose %u %u\ndestroy %u\nreplace all", draw % 6,
+                       draw / 6 % 6, draw / 36 % 6);
+        struct cluster predicted = cluster_fork(&cluster);
+        cr_assert(runbook_read(&runbook, &cluster, steps), "%s", cluster.problem);
+        cr_assert(runbook_rehearse(&runbook, &cluster,
+                                   &(struct runbook_rehearsal){3, compare_step, &predicted}),
+                  "%s", cluster.problem);
+        free(predicted.partitions);
+        release();
     }
+}
+
+/* ---- Orders -------------------------------------------------------------------------------- */
+
+Test(kafka_cluster, finds_a_harmless_order_only_if_there_is_one)
+{
+    static const struct {
+        const char *steps;
+        bool avoidable;
+    } cases[] = {
+        {"destroy 1\nroll 2 3", true},
+        {"lose 1\ndestroy 2\ndestroy 3\nreturn 1\nreplace 2\nreplace 3", true},
+        {"stop 1\nstop 2\nreturn 1 2", false},
+        {"destroy 1\ndestroy 2", false},
+    };
+    import(HEADER(1) PARTITION(0, HEALTHY), "kraft-4.x");
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        cr_assert(runbook_read(&runbook, &cluster, cases[i].steps));
+        cr_expect_gt(runbook_harm(&runbook, &cluster), 0);
+        cr_expect(runbook_reorder(&runbook, &cluster));
+        cr_expect_eq(runbook_harm(&runbook, &cluster) == 0, cases[i].avoidable, "%s",
+                     cases[i].steps);
+    }
+    release();
+}
+
+/* ---- The commands -------------------------------------------------------------------------- */
+
+Test(kafka_cluster, imports_a_scenario_that_runs)
+{
+    EXPECT_EXIT(0, IMPORT " --properties " K33 "server.properties --groups " K33 "groups.txt",
+                "24 partitions", "log.dirs");
+    shell("grep -q '\"replica.lag.time.max.ms\": 20000' $D/c.json");
+    EXPECT_EXIT(0, "run $D/c.json --set duration=20s", "0 partitions have no leader");
+    EXPECT_EXIT(0, "kafka what-if $D/c.json", "one zone harms partitions in 0 of 3", "in 27 of 36",
+                "no writes: events-0 events-9 events-18");
+}
+
+Test(kafka_cluster, plans_the_runbook_of_an_incident)
+{
+    EXPECT_EXIT(0, IMPORT);
+    EXPECT_EXIT(0, "kafka plan $D/c.json " K33 "runbook.txt --rate 10",
+                "records lost: events-0 events-3 events-6", "with all older records: events-0\n",
+                "This order avoids the harm");
+    cr_expect_null(strstr(strstr(output, "This order"), "events-"), "%s", output);
+}
+
+Test(kafka_cluster, names_the_line_of_bad_input)
+{
+    shell("cd $D; printf 'roll 1\\n\\nlose zone d\\n' >steps; echo '1 a' >racks; echo "
+          "min.insync.replica=2 >properties");
+    EXPECT_EXIT(2, IMPORT " --properties $D/properties", "properties:1", "min.insync.replicas");
+    EXPECT_EXIT(2, IMPORT " --groups $D/racks", "kafka-consumer-groups.sh");
+    EXPECT_EXIT(2, "kafka import --topics " K33 "topics.txt --racks $D/racks --out $D/c.json",
+                "line 2: broker 2 is missing");
+    cr_expect(!exists("c.json"));
+    EXPECT_EXIT(0, IMPORT);
+    EXPECT_EXIT(2, "kafka plan $D/c.json $D/steps", "line 3: no broker is in zone \"d\"");
+    EXPECT_EXIT(2, "kafka what-if " K33 "topics.txt", "fallacy kafka import");
 }

@@ -200,7 +200,7 @@ const struct command commands[] = {
      "  fallacy page --out playground.html\n",
      command_page},
     {"export",
-     "FILE.db --format edn|elle|shiviz|perfetto|csv --out FILE [--model MODEL] [--key K] "
+     "FILE.db --format edn|elle|shiviz|perfetto|csv|pcap --out FILE [--model MODEL] [--key K] "
      "[--view NAME] [--from TIME] [--to TIME]",
      "Writes a recording in the formats of other tools.",
      "  --format edn      Jepsen's history, a map a line: for Knossos, Elle, elle-cli, Plume\n"
@@ -208,6 +208,7 @@ const struct command commands[] = {
      "           shiviz   every event with its vector clock: for bestchai.bitbucket.io/shiviz\n"
      "           perfetto roles, events, messages, operations and faults: for ui.perfetto.dev\n"
      "           csv      a table or view of the recording: see --view\n"
+     "           pcap     Kafka's requests and responses in its wire protocol: for tshark\n"
      "  --out FILE        where to: a file, a pipe or a device; - is stdout\n"
      "  --model MODEL     edn, elle: list-append or rw-register (transactions); edn also register\n"
      "                    (reads, writes, compare-and-sets), set, queue, counter, lock or log.\n"
@@ -218,7 +219,7 @@ const struct command commands[] = {
      "                    GROUP/K where clients ask several groups of nodes\n"
      "  --view NAME       csv: such as operations (the default), events, messages, "
      "verdicts\n" CODE_HELP
-     "  --from, --to TIME shiviz, perfetto: only the events between, such as 1.5s and 2s\n"
+     "  --from, --to TIME shiviz, perfetto, pcap: only the events between, such as 1.5s and 2s\n"
      "\n"
      "If the recording's level does not hold what is asked for, the run is made again.\n"
      "\n"

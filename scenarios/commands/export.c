@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "reports/export.h"
+#include "scenarios/capture/capture.h"
 #include "scenarios/commands/command.h"
 #include "scenarios/commands/options.h"
 #include "scenarios/commands/outcome.h"
@@ -244,11 +245,47 @@ static bool export_again(const struct request *request)
     return written;
 }
 
+/* No recording holds the content of messages, so a capture always repeats the run. */
+static bool write_capture(const struct request *request, const struct recorded *recorded)
+{
+    struct output output;
+    struct runner runner = {0};
+    uint64_t wall_ns;
+    if (!output_open(&output, request->out, OUTPUT_TEXT)) {
+        fprintf(stderr, "fallacy: %s\n", output.error);
+        return false;
+    }
+    struct capture capture = {.file = output.stream,
+                              .plan = &recorded->scenario.plan,
+                              .world = &runner.world,
+                              .from_ns = request->what.from_ns,
+                              .to_ns = request->what.to_ns};
+    capture.failed = !capture_begin(&capture);
+    bool written = (capture.failed || run_again(recorded, &runner, &capture.sink, &wall_ns)) &&
+                   capture_report(&capture, stderr);
+    if (!written) {
+        output_discard(&output);
+    } else if (!output_finish(&output)) {
+        fprintf(stderr, "fallacy: %s\n", output.error);
+        written = false;
+    }
+    capture_release(&capture);
+    runner_release(&runner);
+    return written;
+}
+
 int command_export(int argc, char **argv)
 {
     struct request request = {0};
     if (!read_request(&request, argc, argv)) {
         return EXIT_INPUT;
+    }
+    if (request.what.format == EXPORT_PCAP) {
+        struct recorded recorded;
+        const bool written =
+            recorded_open(&recorded, request.file) && write_capture(&request, &recorded);
+        recorded_close(&recorded);
+        return written ? EXIT_MET : EXIT_INPUT;
     }
     char error[RECORDING_ERROR_MAX];
     struct reading *reading = reading_open(request.file, error, sizeof error);
