@@ -6,7 +6,7 @@
 /* Parts of layouts. */
 #define KEYED "4:number 8:key 4:hash 8:id 4:epoch"
 #define ANSWER "4:number 4:error"
-#define PRODUCER ANSWER " ? 8:producer 4:producer_epoch 4:version"
+#define PRODUCER ANSWER " ? 8:producer 4:producer_epoch ? 4:version"
 #define OFFSETS " ( 4:partition 8:offset )"
 #define SUBSCRIPTION                                                                               \
     " 4:session 4:rebalance 8:instance 4:assignor 4:first 4:count 4:owned_in set:owned"

@@ -1,8 +1,9 @@
 /* Runs the stage of a runbook, and inspects the brokers after each phase. */
 #include <stdlib.h>
 
-#include "nodes/kafka/apps/load.h"
+#include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/checks/observation.h"
 #include "scenarios/cluster/stage.h"
 #include "scenarios/commands/runner.h"
 
@@ -37,7 +38,7 @@ static const struct kafka_partition_info *info_of(const struct watch *w, uint32_
 }
 
 /* Note the leader and the ends of the logs. A broker's place is its node number. */
-static void observe(struct watch *w, uint32_t partition)
+static void note_logs(struct watch *w, uint32_t partition)
 {
     const struct kafka_partition_info *info = info_of(w, partition);
     struct partition *p = &w->partitions[partition];
@@ -52,23 +53,24 @@ static void observe(struct watch *w, uint32_t partition)
     }
 }
 
-static void told(void *context, const struct sim_told *told)
+static void observed(void *context, uint32_t node, const void *observation)
 {
     struct watch *w = context;
-    if (told->kind != &kafka_producer_kind || told->tell != KAFKA_TELL_ACKED) {
+    const struct kafka_observation *o = observation;
+    if (w->stage.scenario.plan.nodes[node].kind != &kafka_producer_kind ||
+        o->what != KAFKA_SAW_RESULT || o->error) {
         return;
     }
-    const uint64_t *words = told->words;
     const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;
-    const uint64_t waited_ns = words[5] < in_step_ns ? words[5] : in_step_ns;
+    const uint64_t waited_ns = o->waited_ns < in_step_ns ? o->waited_ns : in_step_ns;
     w->result.outage_ns = waited_ns > w->result.outage_ns ? waited_ns : w->result.outage_ns;
-    if ((int64_t)words[1] >= 0) {
+    note_logs(w, o->partition);
+    const struct kafka_replica *leader = w->partitions[o->partition].leader;
+    const int32_t epoch =
+        leader ? kafka_epochs_at(&leader->log.epochs, o->offset) : o->leader_epoch;
+    if (o->offset >= 0) {
         struct acked *a = cluster_append(&w->acked, &w->acked_count, sizeof *a);
-        *a = (struct acked){.partition = (uint32_t)words[0],
-                            .offset = (int64_t)words[1],
-                            .epoch = (int32_t)words[2],
-                            .count = (uint32_t)words[3]};
-        observe(w, a->partition);
+        *a = (struct acked){o->partition, epoch, o->offset, o->count};
     }
 }
 
@@ -79,7 +81,7 @@ static void inspect_partition(struct watch *w, uint32_t number, kafka_set destro
     const uint32_t origin = w->stage.origins[number];
     const struct kafka_partition_info *info = info_of(w, number);
     struct partition *p = &w->partitions[number];
-    observe(w, number);
+    note_logs(w, number);
     for (uint32_t i = 0; i < info->replica_count; i++) {
         p->ends[i] = destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
     }
@@ -141,7 +143,7 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
         return false;
     }
     for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
-        observe(w, i);
+        note_logs(w, i);
     }
     begin_step(w, STAGE_WARM_UP_NS);
     for (uint32_t i = 0; i < w->stage.phase_count; i++) {
@@ -166,7 +168,7 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
 {
     struct watch w = {.cluster = c,
                       .partitions = cluster_alloc(c->partition_count, sizeof *w.partitions)};
-    const struct sim_sink sink = {.context = &w, .told = told};
+    const struct sim_sink sink = {.context = &w, .observed = observed};
     const struct sim_plan *plan = &w.stage.scenario.plan;
     struct runner runner = {0};
     bool good =

@@ -71,8 +71,6 @@ struct sim_record {
     uint64_t b;
 };
 
-struct sim_told; /* sim/node.h */
-
 struct sim_sent {
     uint64_t time_ns;
     uint32_t from;
@@ -94,8 +92,8 @@ struct sim_sink {
     /* The content of a message of a shared protocol, just before the record of its sending; `data`
      * is borrowed for the call. NULL: not wanted. */
     void (*sent)(void *context, const struct sim_sent *message);
-    /* Every sim_tell(), also a quiet one; borrowed for the call. NULL: not wanted. */
-    void (*told)(void *context, const struct sim_told *told);
+    /* Every sim_observe(); borrowed for the call. NULL: not wanted. */
+    void (*observed)(void *context, uint32_t node, const void *observation);
 };
 
 #define SIM_CHECKPOINT_EVERY 4096

@@ -78,6 +78,10 @@ void sim_checks_told(struct sim_checks *checks, const struct sim_told *told)
 void sim_observe(struct sim_env *env, uint32_t group, const void *observation)
 {
     struct sim_checks *checks = group == SIM_NOBODY ? env->checks : &env->world->checks[group];
+    const struct sim_sink *sink = env->world->trace.sink;
+    if (sink && sink->observed) {
+        sink->observed(sink->context, env->id, observation);
+    }
     for (uint32_t i = 0; i < checks->own_count; i++) {
         struct sim_checker *c = &checks->own[i];
         if (c->kind->observed) {

@@ -402,10 +402,6 @@ void sim_tell(struct sim_env *env, uint32_t tell, const uint64_t *words, uint32_
     const struct sim_told told = {
         .kind = env->kind, .node = env->id, .tell = tell, .words = words, .count = count};
     sim_checks_told(env->checks, &told);
-    const struct sim_sink *sink = env->world->trace.sink;
-    if (SIM_UNLIKELY(sink && sink->told)) {
-        sink->told(sink->context, &told);
-    }
 }
 
 void sim_applied(struct sim_env *env, uint64_t index, uint64_t term, uint64_t digest,

@@ -11,7 +11,7 @@
  *     ...Response             number 4 | (partition 4 | error 4 | epoch 4 | end offset 8)...
  *
  *     InitProducerId          number 4
- *     InitProducerIdResponse  number 4 | producer id 8 | epoch 4
+ *     InitProducerIdResponse  number 4 | error 4 | producer id 8 | epoch 4
  *
  * The number matches an answer to its request. */
 #include "nodes/kafka/broker/broker.h"
@@ -118,7 +118,7 @@ int64_t kafka_new_producer_id(struct kafka_broker *b)
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event)
 {
-    uint8_t bytes[16];
+    uint8_t bytes[20];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     struct kafka_in in = kafka_in(event->data, event->size_bytes);
     if (b->epoch < 0) {
@@ -129,6 +129,7 @@ void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
         return;
     }
     kafka_put32(&out, kafka_take32(&in));
+    kafka_put32(&out, KAFKA_NONE);
     kafka_put64(&out, kafka_new_producer_id(b));
     kafka_put32(&out, 0);
     kafka_send(env, event->from, KAFKA_INIT_PRODUCER_ID_RESPONSE, &out);

@@ -5,7 +5,8 @@
 void kafka_producer_know_topic(struct kafka_producer *p, struct sim_env *env)
 {
     if (!p->lanes && p->routes.count > 0) {
-        p->lanes = sim_alloc(env, p->routes.count * sizeof *p->lanes);
+        p->busy = sim_alloc(env, (p->routes.count / 64 + 1) * sizeof *p->busy);
+        p->lanes = p->busy ? sim_alloc(env, p->routes.count * sizeof *p->lanes) : NULL;
         p->sticky = (uint32_t)sim_random_between(env, 0, p->routes.count - 1);
         for (uint32_t i = 0; i < lane_count(p); i++) {
             p->lanes[i].last_acked = -1;
@@ -60,6 +61,7 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
             lane->last->next = batch;
         } else {
             lane->first = batch;
+            p->busy[partition / 64] |= UINT64_C(1) << partition % 64;
         }
         lane->last = batch;
         kafka_producer_wake_at(p, env, batch->due_ns);
@@ -129,10 +131,12 @@ void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
     }
     *link = batch->next;
     lane->last = lane->last == batch ? before : lane->last;
+    p->busy[batch->partition / 64] &= ~((uint64_t)!lane->first << batch->partition % 64);
     p->buffered_bytes -= batch->size_bytes;
     batch->error = error;
     batch->in_doubt = error && (batch->in_doubt || batch->request);
     lane->unresolved = lane->unresolved || (error && batch->sequence >= 0);
+    p->unresolved = p->unresolved || lane->unresolved;
     p->error = p->transactional && !p->error ? error : p->error;
     batch->next = NULL;
     *(p->done ? &p->done_last->next : &p->done) = batch;
@@ -167,7 +171,12 @@ void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env
 {
     const uint64_t limit_ns = setting_ns(p, env, KAFKA_PRODUCER_DELIVERY_TIMEOUT);
     const uint64_t now_ns = sim_monotonic_ns(env);
-    for (uint32_t i = 0; i < lane_count(p); i++) {
+    if (now_ns < p->oldest_ns + limit_ns) {
+        kafka_producer_wake_at(p, env, p->oldest_ns + limit_ns);
+        return;
+    }
+    p->oldest_ns = now_ns;
+    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         struct kafka_pending *batch = p->lanes[i].first;
         while (batch && batch->created_ns + limit_ns <= now_ns) {
             struct kafka_pending *next = batch->next;
@@ -175,6 +184,7 @@ void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env
             batch = next;
         }
         if (batch) {
+            p->oldest_ns = batch->created_ns < p->oldest_ns ? batch->created_ns : p->oldest_ns;
             kafka_producer_wake_at(p, env, batch->created_ns + limit_ns);
         }
     }

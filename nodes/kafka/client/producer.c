@@ -61,6 +61,7 @@ static bool take_id(struct kafka_producer *p, const struct sim_event *event)
         return false;
     }
     if (p->id < 0) {
+        (void)kafka_take32(&in); /* The error: there is none. */
         p->id = kafka_take64(&in);
         p->epoch = kafka_take32(&in);
     }

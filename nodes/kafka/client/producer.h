@@ -100,6 +100,9 @@ struct kafka_producer {
     uint64_t due_ns; /* When its timer fires. */
     struct kafka_routes routes;
     struct kafka_lane *lanes; /* By partition; NULL: the topic is not known yet. */
+    uint64_t *busy;           /* A bit for each lane that has batches. */
+    bool unresolved;          /* Some lane may be. */
+    uint64_t oldest_ns;       /* No batch was created before this. */
     uint32_t sticky;          /* The partition for records without a key, */
     uint32_t sticky_bytes;    /* until these reach batch.size. */
     uint64_t created_ns;      /* Of the last batch. */

@@ -74,6 +74,18 @@ static inline uint32_t lane_count(const struct kafka_producer *p)
     return p->lanes ? p->routes.count : 0;
 }
 
+/* The first lane from `from` on that has batches; lane_count() if there is none. */
+static inline uint32_t next_busy(const struct kafka_producer *p, uint32_t from)
+{
+    for (; from < lane_count(p); from = (from | 63) + 1) {
+        const uint64_t bits = p->busy[from / 64] >> from % 64;
+        if (bits) {
+            return from + (uint32_t)__builtin_ctzll(bits);
+        }
+    }
+    return lane_count(p);
+}
+
 /* producer.c. `batch` may be NULL. */
 void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint64_t due_ns);
 void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,

@@ -105,12 +105,17 @@ static bool has_gap(const struct kafka_lane *lane, const struct kafka_pending *b
 /* A batch was given up. Unless a later one was acknowledged, the next needs a new epoch. */
 void kafka_producer_resolve(struct kafka_producer *p)
 {
+    if (!p->unresolved) {
+        return;
+    }
+    p->unresolved = false;
     for (uint32_t i = 0; i < lane_count(p); i++) {
         struct kafka_lane *lane = &p->lanes[i];
         if (lane->unresolved && (!lane->first || lane->first->sequence < 0)) {
             p->epoch += !p->transactional && lane->next_sequence - 1 != lane->last_acked;
             lane->unresolved = false;
         }
+        p->unresolved = p->unresolved || lane->unresolved;
     }
 }
 

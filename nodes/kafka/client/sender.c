@@ -116,7 +116,7 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     kafka_put64(&out, (int64_t)p->txn.channel.key);
     kafka_put32(&out, p->txn.channel.hash);
     const uint32_t header = out.size;
-    for (uint32_t i = 0; i < lane_count(p); i++) {
+    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         const struct kafka_route *route = &p->routes.list[i];
         struct kafka_pending *batch =
             route->leader == (int32_t)broker ? ready_batch(p, env, i, now_ns, next_ns) : NULL;
@@ -150,6 +150,7 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
 void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
 {
     const uint32_t most = (uint32_t)setting(p, env, KAFKA_PRODUCER_IN_FLIGHT);
+    const uint64_t now_ns = sim_monotonic_ns(env);
     uint64_t next_ns = SIM_NEVER;
     kafka_producer_resolve(p);
     if (p->transactional) {
@@ -159,14 +160,17 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
         return;
     }
     uint64_t wanted = 0; /* The leaders of batches that wait. */
-    for (uint32_t i = 0; i < lane_count(p); i++) {
-        wanted |= p->lanes[i].first ? kafka_bit(p->routes.list[i].leader) : 0;
+    uint64_t ready = 0;  /* Those with a batch that is due. */
+    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
+        const uint64_t leader = kafka_bit(p->routes.list[i].leader);
+        wanted |= leader;
+        ready |= (leader & ~ready) && ready_batch(p, env, i, now_ns, &next_ns) ? leader : 0;
     }
     if (wanted & (p->closed | p->silent)) {
         kafka_routes_doubt(&p->routes, env);
     }
-    for (wanted &= ~(p->closed | p->silent); wanted; wanted &= wanted - 1) {
-        const uint32_t broker = (uint32_t)__builtin_ctzll(wanted);
+    for (ready &= ~(p->closed | p->silent); ready; ready &= ready - 1) {
+        const uint32_t broker = (uint32_t)__builtin_ctzll(ready);
         while (in_flight(p, broker) < most && send_to(p, env, broker, &next_ns)) {
         }
     }
@@ -225,7 +229,7 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
 static void fail_request(struct kafka_producer *p, struct sim_env *env, int32_t number)
 {
     (void)forget_request(p, number);
-    for (uint32_t i = 0; i < lane_count(p); i++) {
+    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         struct kafka_pending *batch = carried(p, i, number);
         if (batch) {
             kafka_producer_end_attempt(p, env, batch, KAFKA_NETWORK_EXCEPTION);
