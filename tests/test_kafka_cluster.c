@@ -38,7 +38,7 @@ Test(kafka_cluster, reads_the_output_of_any_version_in_any_order)
 {
     static const char *const outputs[] = {
         "Topic: a\tTopicId: x\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: "
-        "segment.bytes=1,min.insync.replicas=2\n"
+        "segment.bytes=1048576,min.insync.replicas=2\n"
         "\tTopic: a\tPartition: 0\tLeader: 1001\tReplicas: 1001,7\tIsr: 1001,7\tElr: "
         "\tLastKnownElr: \n"
         "\tTopic: a\tPartition: 1\tLeader: none\tReplicas: 7,1001\tIsr: \tElr: 7\tLastKnownElr: \n",

@@ -11,7 +11,6 @@
 #define SUBSCRIPTION                                                                               \
     " 4:session 4:rebalance 8:instance 4:assignor 4:first 4:count 4:owned_in set:owned"
 #define PRODUCE "4:number 4:acks 4:timeout 8:key 4:hash"
-#define PRODUCED "4:number ( 4:partition 4:error 4:epoch 8:offset )"
 #define CONTROL "4:controller_epoch 4:number 8:broker_epoch 4:full"
 #define CONTROLLED "4:controller_epoch " ANSWER
 
@@ -35,7 +34,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
          .request = {PRODUCE " ( 4:partition batch:records )",
                      "name:hash i16:acks i32:timeout [topics index:partition batches:records ]"},
          .response =
-             {PRODUCED,
+             {"4:number ( 4:partition 4:error 4:epoch 8:offset )",
               "[topics index:partition i16:error i64:offset i64:-1 i64:-1 count:0 null ] i32:0"}},
     [KAFKA_FETCH] =
         {.id = {1, 11, false},
@@ -153,7 +152,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
          .request = {PRODUCE " 4:partition batch:marker",
                      "count:1 i64:producer i16:producer_epoch i8:first_value count:1 "
                      "topic:partition count:1 index:partition i32:sequence"},
-         .response = {PRODUCED, "count:1 i64:producer [topics index:partition i16:error ]"}},
+         .left_out = "Wireshark 4.0 expects a throttle time that Kafka does not send"},
     [KAFKA_TXN_OFFSET_COMMIT] =
         {.id = {28, 3, true},
          .request = {KEYED " 4:txn_number 8:txn_key 4:txn_hash 8:producer 4:producer_epoch" OFFSETS,

@@ -29,7 +29,7 @@ struct capture_api {
         const char *layout;
         const char *template;
     } request, response;
-    const char *left_out; /* If it has no translation: why. */
+    const char *left_out; /* If one of them has no translation: why. */
 };
 /* By the enum kafka_message of the request. */
 extern const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT];

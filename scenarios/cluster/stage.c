@@ -116,8 +116,10 @@ static void add_servers(struct builder *b, const char *topics)
         if (g == c->broker_group) {
             put(node, "count", cJSON_CreateNumber(b->broker_count));
             put(cJSON_GetObjectItem(node, "config"), "topics", cJSON_CreateString(topics));
+            cJSON_InsertItemInArray(b->nodes, 0, node);
+        } else {
+            cJSON_AddItemToArray(b->nodes, node);
         }
-        cJSON_InsertItemInArray(b->nodes, g != c->broker_group, node);
     }
 }
 
