@@ -47,6 +47,20 @@ static const struct row {
     {"M39_raft_end_offset_check", "controller_loses_its_disk"},
     {"M42e_dirty_lso_read", "swarm_transactions"},
     {"M44_timeout_abort_no_bump", "swarm_transactions"},
+    {"M43_delayed_endtxn", "swarm_late_requests"},
+    {"M45_hanging_txn", "swarm_late_requests_version_1"},
+    {"M47_retry_reorder", "swarm_retries"},
+    {"M49_seq_reassign_order", "swarm_retries"},
+    {"M51_idempotence_silently_off", "swarm_retries"},
+    {"M58_answer_while_loading", "swarm_offsets"},
+    {"M58_offsets_expire_active", "swarm_idle_groups"},
+    {"M60_aborted_read", "swarm_late_requests"},
+    {"M60_dup_despite_idempotence", "swarm_retries"},
+    {"M60_spurious_offset_zero", "swarm_retries"},
+    {"M66_marker_retry_refused", "swarm_late_requests"},
+    {"M71_revoked_records_returned", "swarm_groups"},
+    {"M72_zombie_commits_offsets", "swarm_processors"},
+    {"M73_unstable_offsets", "swarm_processors"},
     {"M48_no_sequences_after_failover", "swarm_moves"},
     {"M48_window_of_one", "swarm_clean"},
     {"M64_elr_survives_min_isr", "K11_min_isr_lowered_to_write"},
@@ -96,7 +110,8 @@ TestSuite(kafka_bugs, .timeout = 600);
 
 Test(kafka_bugs, are_all_looked_for)
 {
-    cr_expect_eq(ROWS, KAFKA_BROKER_BUGS + KAFKA_CONTROLLER_BUGS);
+    cr_expect_eq(ROWS, KAFKA_BROKER_BUGS + KAFKA_CONTROLLER_BUGS + KAFKA_PRODUCER_BUGS +
+                           KAFKA_CONSUMER_BUGS);
 }
 
 /* The verdict of a script's check, with its bug or without. */

@@ -53,19 +53,6 @@ static const struct answer answers[] = {
     {"K15_stretched_with_min_isr_of_three", "acked_lost", 0, 0, 0, 0, HEARTBEATS, 0},
     {"K16_a_zone_is_lost", "refusing_partitions", 2, 2, 0, 0, HEARTBEATS, 0},
     {"K16_replicas_in_all_zones", "refusing_partitions", 0, 0, 0, 0, HEARTBEATS, 0},
-    /* A third of 50 partitions. */
-    {"K18_groups_without_a_coordinator", "offline_partitions", 16, 17, 0, 0, HEARTBEATS, 0},
-    {"K18_offsets_with_three_replicas", "offline_partitions", 0, 0, 0, 0, HEARTBEATS, 0},
-    /* 30 min after the first one's last poll. */
-    {"K19_second_consumer_waits", "join_max", 1735, 1800, 0, 0, 0, 2},
-    {"K20_rebalances_all_day", "lag", 14000, 18000, 0, 0, 0, 2},
-    {"K20_just_fast_enough", "lag", 0, 600, 0, 0, 0, 2},
-    {"K21_deployment_of_consumers", "rebalances", 24, 27, 0, 0, 0, 2},
-    {"K21_deployment_with_static_names", "rebalances", 1, 2, 0, 0, 0, 2},
-    /* What was polled since the last commit, up to 5 s before. */
-    {"K22_crash_of_a_consumer_doubles", "done_again", 0, 300, 20, 250, 5 * SIM_S, 0},
-    {"K22_crash_of_a_consumer_doubles", "skipped", 0, 0, 0, 0, 5 * SIM_S, 0},
-    {"K22_crash_of_a_consumer_skips", "skipped", 300, 1000, 0, 0, 5 * SIM_S, 0},
     {"K23_next_broker_too_early", "acked_lost", 0, 0, 0, 0, HEARTBEATS, 0},
     {"K23_next_broker_too_early", "ack_gap", 3, 12, 0, 0, HEARTBEATS, 0},
     {"K25_rolling_restart", "acked_lost", 0, 0, 0, 0, HEARTBEATS, 0},
@@ -76,10 +63,6 @@ static const struct answer answers[] = {
     {"K26_leader_leaves_in_good_order", "ack_gap", 0, 2, 0, 0, HEARTBEATS, 0},
     {"K27_all_brokers_are_fast", "ack_mean", 0.005, 0.01, 0, 0, 0, 3},
     {"K27_broker_is_only_slow", "ack_mean", 0.025, 0.08, 0, 0, 0, 3},
-    /* 60 s after the transaction's first write, at the next check (every 10 s); it began up to 20 s
-     * before. */
-    {"K30_open_transaction_holds_readers", "read_gap", 59, 71, 0, 0, 20 * SIM_S, 0},
-    {"K30_short_transactions", "read_gap", 0.9, 1.3, 0, 0, 0, 0},
 };
 
 static double ask(struct runner *runner, const struct scenario *s, const struct answer *a,

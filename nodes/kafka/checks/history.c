@@ -73,18 +73,30 @@ static bool add_polls(struct kafka_ledger *l, struct sim_log *log, bool read_com
     return fine;
 }
 
-/* The hazard that explains the ledger's own findings about the logs, or "". */
-static const char *hazard(struct kafka_ledger *l)
+/* With acks=1 an acknowledged offset may go to another record, even if a second copy survives. */
+static const char *offset_hazard(struct kafka_ledger *l)
 {
-    const char *reason = l->damage;
-    for (int anomaly = KAFKA_TORN; anomaly >= KAFKA_LOST; anomaly--) {
-        const struct kafka_finding f = kafka_all_findings(l, (enum kafka_anomaly)anomaly);
-        if (f.count > 0 && !f.reason) {
-            return "";
+    for (const struct kafka_write *w = l->first_acked; w; w = w->next_acked) {
+        if ((w->traits & KAFKA_TRAIT_ACKS_1) && (w->copies != 1 || w->found_at != w->offset)) {
+            return ", as acks=1 allows";
         }
-        reason = f.count > 0 ? f.reason : reason;
     }
-    return reason ? reason : "";
+    return l->damage ? l->damage : kafka_all_findings(l, KAFKA_LOST).reason;
+}
+
+/* The hazard that explains the error which the verdict describes, the first one; or NULL. */
+static const char *hazard(struct kafka_ledger *l, const struct sim_log_result *found)
+{
+    uint32_t error = 0;
+    while (error < SIM_LOG_UNSEEN && found->counts[error] == 0) {
+        error++;
+    }
+    const enum kafka_anomaly cause = error == SIM_LOG_INCONSISTENT_OFFSETS ? KAFKA_LOST
+                                     : error == SIM_LOG_DUPLICATE          ? KAFKA_DUPLICATED
+                                     : error == SIM_LOG_NONMONOTONIC_SEND  ? KAFKA_REORDERED
+                                                                           : KAFKA_TORN;
+    const struct kafka_finding f = kafka_all_findings(l, cause);
+    return f.count > 0 ? f.reason : offset_hazard(l);
 }
 
 /* A history that is too large for the budget leaves the check vacuous. */
@@ -102,8 +114,9 @@ static void judge(struct kafka_ledger *l, struct sim_checker *checker, bool read
     if (found.result.verdict == SIM_HOLDS) {
         sim_checker_exercise(checker);
     } else if (found.result.verdict == SIM_VIOLATED) {
-        sim_checker_violate(checker, SIM_NOBODY, "clients saw an anomaly%s: %s", hazard(l),
-                            found.result.detail);
+        const char *reason = hazard(l, &found);
+        sim_checker_violate(checker, SIM_NOBODY, "clients saw an anomaly%s: %s",
+                            reason ? reason : "", found.result.detail);
     }
     sim_consistency_result_release(&found.result);
     sim_log_release(&log);
