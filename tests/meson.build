@@ -121,6 +121,7 @@ if not get_option('core_only')
     'cap_stores': [scenarios_dep],
     'dynamo_objects': [nodes_dep, cjson_dep],
     'zookeeper': [scenarios_dep],
+    'kafka_zookeeper': [scenarios_dep],
     'objects': [scenarios_dep],
     'recording': [scenarios_dep],
     'recording_damage': [scenarios_dep],

@@ -55,6 +55,7 @@ static void connect_to_next(struct zk_client *c, struct sim_env *env)
     struct zk_out out = {.env = env};
     c->server = (c->server + 1) % servers;
     c->connection = zk_connect(env, sim_group_member_of(env, c->options.group, c->server));
+    zk_put64(&out, c->seen_zxid);
     zk_put64(&out, c->session);
     zk_put32(&out, c->options.session_timeout_ms);
     zk_send_out(&c->connection, ZK_CONNECT, &out);

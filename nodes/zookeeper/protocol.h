@@ -21,7 +21,7 @@ enum zk_message {
     ZK_COMMIT,           /* zxid 8 */
     ZK_SYNC,             /* transaction, which the leader sends back behind its commits */
     ZK_PING,             /* of a follower: (session 8)... that it has heard from */
-    ZK_CONNECT,          /* session 8 | timeout in ms 4; opens a connection */
+    ZK_CONNECT,          /* last zxid seen 8 | session 8 | timeout in ms 4; opens a connection */
     ZK_CONNECT_RESPONSE, /* session 8, 0 if it has expired | timeout in ms 4 */
     ZK_SET_WATCHES,      /* last zxid seen 8 | (kind 4 | path)... */
     ZK_CLIENT_REQUEST,   /* operation...; several are a multi */

@@ -180,7 +180,9 @@ void zk_endpoint_receive(struct zk_server *s, struct sim_env *env, struct zk_pac
 {
     struct zk_endpoint *endpoint = zk_endpoint(s, packet->connection);
     if (!endpoint) {
-        if (packet->message == ZK_CONNECT && s->step == ZK_BROADCAST) {
+        /* A client that has seen a later state must try another server. */
+        if (packet->message == ZK_CONNECT && s->step == ZK_BROADCAST &&
+            zk_take64(&packet->body) <= zk_applied_zxid(s)) {
             accept_client(s, env, packet);
         } else {
             zk_refuse(env, packet);

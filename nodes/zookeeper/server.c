@@ -1,6 +1,8 @@
 /* The kind's table, and the dispatch of events. */
 #include "nodes/zookeeper/server.h"
 
+#include "sim/drawing.h"
+
 #define NUMBER(setting, value, least, most, text)                                                  \
     {                                                                                              \
         .name = setting, .type = SIM_SETTING_COUNT, .standard = {value, value}, .minimum = least,  \
@@ -242,6 +244,11 @@ static bool has_halted(const void *state)
 static const struct sim_replica replica = {
     .count = item_count, .item = item_at, .halted = has_halted};
 
+static const struct sim_drawing drawing = {
+    .election = (const char *const[]){"NOTIFICATION", "FOLLOWERINFO", "LEADERINFO", "ACKEPOCH",
+                                      "NEWLEADER", "UPTODATE", NULL},
+    .keep_alive = (const char *const[]){"PING", "SessionPing", NULL}};
+
 const struct sim_node_kind zookeeper_kind = {
     .name = "zookeeper",
     .summary = "A ZooKeeper server: ZAB, sessions, ephemeral znodes, watches and multi.",
@@ -255,6 +262,7 @@ const struct sim_node_kind zookeeper_kind = {
     .bugs = bugs,
     .bug_count = ZK_BUGS,
     .replica = &replica,
+    .drawing = &drawing,
     .streams = true,
     .hears_closing = true,
     .tells = tells,
