@@ -88,7 +88,8 @@ void kafka_propose(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
-static void take_answer(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
+/* True if the proposal must be sent again. */
+static bool take_answer(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
                         struct kafka_in *in)
 {
     const struct kafka_around around = kafka_around(b, env);
@@ -97,16 +98,18 @@ static void take_answer(struct kafka_broker *b, struct sim_env *env, struct kafk
     const int32_t partition_epoch = kafka_take32(in);
     const kafka_set isr = (kafka_set)kafka_take64(in);
     if (in->bad || !r->pending) {
-        return;
+        return false;
     }
     if (error) {
         const enum kafka_refused then = kafka_isr_refused(r, error);
         r->superseded = then == KAFKA_WAIT && partition_epoch > r->partition_epoch;
-        b->proposes = b->proposes || then == KAFKA_RETRY;
-    } else if (leader_epoch == r->leader_epoch && partition_epoch >= r->partition_epoch) {
+        return then == KAFKA_RETRY;
+    }
+    if (leader_epoch == r->leader_epoch && partition_epoch >= r->partition_epoch) {
         kafka_isr_committed(r, &around, isr, partition_epoch);
         kafka_touch(b, env, r->partition);
     }
+    return false;
 }
 
 void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
@@ -123,10 +126,13 @@ void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim
         return; /* A later request may still change the ISR. */
     }
     sim_timer_cancel(env, b->timers + KAFKA_TIMER_ALTER);
+    b->altering = false;
     while (kafka_left(&in) > 0 && !in.bad) {
         struct kafka_replica none = {0};
         struct kafka_slot *slot = kafka_slot(b, (uint32_t)kafka_take32(&in));
-        take_answer(b, env, slot ? &slot->replica : &none, &in);
+        if (take_answer(b, env, slot ? &slot->replica : &none, &in)) {
+            b->altering = true;
+            sim_timer_set(env, b->timers + KAFKA_TIMER_ALTER, RETRY_NS);
+        }
     }
-    b->altering = false;
 }
