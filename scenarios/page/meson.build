@@ -42,7 +42,9 @@ foreach source : sim_sources + nodes_sources
     page_cold += source
   endif
 endforeach
-page_args = ['-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')]
+# Newer versions of clang refuse an undeclared function, so older ones must, too.
+page_args = ['-Werror=implicit-function-declaration',
+             '-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')]
 page_libraries = [
   static_library('hot', page_hot, c_args: page_args + '-fno-unroll-loops',
     override_options: ['optimization=2'], include_directories: root_inc),

@@ -217,18 +217,18 @@ cJSON *page_recording_schema(void)
         cJSON_AddStringToObject(row, "name", view->name);
         cJSON_AddStringToObject(row, "sql", view->sql);
     }
-    cJSON *tables = cJSON_AddArrayToObject(schema, "tables");
+    cJSON *trees = cJSON_AddArrayToObject(schema, "trees");
     const sqlite3_int64 size = (sqlite3_int64)recording_outcome_image_bytes;
     sqlite3 *db;
     sqlite3_stmt *rows = NULL;
     if (sqlite3_open(":memory:", &db) == SQLITE_OK &&
         sqlite3_deserialize(db, "main", (unsigned char *)recording_outcome_image, size, size,
                             SQLITE_DESERIALIZE_READONLY) == SQLITE_OK) {
-        sqlite3_prepare_v2(db, "select name, sql from sqlite_schema where type = 'table'", -1,
+        sqlite3_prepare_v2(db, "select type, name, tbl_name 'table', sql from sqlite_schema", -1,
                            &rows, NULL);
     }
     while (rows && sqlite3_step(rows) == SQLITE_ROW) {
-        add_row(tables, rows);
+        add_row(trees, rows);
     }
     sqlite3_finalize(rows);
     sqlite3_close(db);

@@ -14,6 +14,7 @@
 #include "sim/plan/messages.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #define MESSAGES_MAX 50 /* For each unit of work and node. */
 

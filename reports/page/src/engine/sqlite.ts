@@ -8,7 +8,8 @@ export type Row = (string | number | bigint | null)[];
 export interface Schema {
   applicationId: number;
   userVersion: number;
-  tables: { name: string; sql: string }[];
+  /** Tables and indexes. A table that has an index must stay empty. */
+  trees: { type: string; name: string; table: string; sql: string | null }[];
   views: { name: string; sql: string }[];
 }
 
@@ -107,13 +108,13 @@ function tablePage(pages: Uint8Array[], sql: string, rows: Row[]): Uint8Array {
 export function writeDatabase(schema: Schema, rows: Record<string, Row[]>): Uint8Array {
   const pages: Uint8Array[] = [new Uint8Array()];
   const objects = [
-    ...schema.tables.map(({ name, sql }) => [
-      'table',
-      name,
-      name,
-      pages.push(tablePage(pages, sql, rows[name] ?? [])),
-      sql,
-    ]),
+    ...schema.trees.map(({ type, name, table, sql }) => {
+      const root =
+        type === 'table' && sql
+          ? tablePage(pages, sql, rows[name] ?? [])
+          : leafPage(INDEX_LEAF, []);
+      return [type, name, table, pages.push(root), sql];
+    }),
     ...schema.views.map(({ name, sql }) => ['view', name, name, 0, sql]),
   ];
   pages[0] = leafPage(
