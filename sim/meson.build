@@ -29,6 +29,7 @@ sim_sources = files(
   'check/logs/election.c',
   'check/logs/log.c',
   'check/logs/lost.c',
+  'check/logs/promises.c',
   'check/logs/read.c',
   'check/logs/snapshot.c',
   'client/call.c',

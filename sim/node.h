@@ -399,6 +399,7 @@ struct sim_check_kind {
      * records, so this function is called even if no verdict is wanted. */
     void (*observed)(void *state, struct sim_checker *checker, uint32_t node,
                      const void *observation);
+    uint32_t promises; /* About the kind's `logs`: a set of enum sim_promise. */
 };
 
 /* ---- The kind ----------------------------------------------------------------------- */
@@ -447,6 +448,7 @@ struct sim_node_kind {
     bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
     const struct sim_drawing *drawing; /* How the page draws it: sim/drawing.h. May be NULL. */
     bool session_tokens; /* Its clients carry a token between servers (sim/client/token.h). */
+    const struct sim_logs *logs; /* See sim/check/logs/promises.h; NULL: it has none. */
 };
 
 #endif

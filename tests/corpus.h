@@ -1,4 +1,4 @@
-/* The corpus of planted bugs as scenarios/bugs/corpus.txt lists it, for the test that verifies it
+/* A corpus of planted bugs as a file in scenarios/bugs/ lists it, for the test that verifies it
  * and the bench that measures it. */
 #ifndef TESTS_CORPUS_H
 #define TESTS_CORPUS_H
@@ -11,6 +11,8 @@
 #include "scenarios/format/scenario.h"
 
 #define CORPUS_FOLDER "scenarios/bugs/"
+#define CORPUS_RAFT CORPUS_FOLDER "corpus.txt"
+#define CORPUS_KAFKA CORPUS_FOLDER "corpus_kafka.txt"
 #define CORPUS_ROWS_MAX 100
 #define CORPUS_NAME_MAX 64
 
@@ -20,10 +22,10 @@ struct corpus_row {
     char profile[2 * CORPUS_NAME_MAX];  /* The swarm in which random seeds find it. */
 };
 
-/* The rows of corpus.txt, "BUG PROFILE" each; the count, 0 if it cannot be read. */
-static inline size_t corpus_load(struct corpus_row rows[CORPUS_ROWS_MAX])
+/* The rows of a list, "BUG PROFILE" each; the count, 0 if it cannot be read. */
+static inline size_t corpus_load(const char *list, struct corpus_row rows[CORPUS_ROWS_MAX])
 {
-    FILE *file = fopen(CORPUS_FOLDER "corpus.txt", "r");
+    FILE *file = fopen(list, "r");
     char line[200];
     char profile[CORPUS_NAME_MAX];
     size_t count = 0;
@@ -44,10 +46,13 @@ static inline size_t corpus_load(struct corpus_row rows[CORPUS_ROWS_MAX])
 
 static inline const struct sim_planted_bug *corpus_bug(const char *name)
 {
-    const struct sim_node_kind *raft = node_registry_find("raft");
-    for (uint32_t i = 0; raft && i < raft->bug_count; i++) {
-        if (strcmp(raft->bugs[i].name, name) == 0) {
-            return &raft->bugs[i];
+    size_t count;
+    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    for (size_t k = 0; k < count; k++) {
+        for (uint32_t i = 0; i < kinds[k]->bug_count; i++) {
+            if (strcmp(kinds[k]->bugs[i].name, name) == 0) {
+                return &kinds[k]->bugs[i];
+            }
         }
     }
     return NULL;
@@ -67,13 +72,16 @@ static inline uint32_t corpus_check(const char *name)
 static inline bool corpus_open(struct scenario *scenario, struct runner *runner, const char *file,
                                const char *bug)
 {
-    char set[CORPUS_NAME_MAX + 20];
-    (void)snprintf(set, sizeof set, bug && *bug ? "nodes[0].bugs=[\"%s\"]" : "nodes[0].bugs=[%s]",
-                   bug ? bug : "");
-    const char *const sets[] = {set};
-    if (scenario_load(scenario, file, sets, bug ? 1 : 0) != SIM_OK) {
+    if (scenario_load(scenario, file, NULL, 0) != SIM_OK) {
         scenario_print_errors(scenario, stderr);
         return false;
+    }
+    for (uint32_t i = 0; bug && i < scenario->plan.node_count; i++) {
+        struct sim_plan_node *node = &scenario->plan.nodes[i];
+        node->bugs = 0;
+        for (uint32_t b = 0; node->kind && b < node->kind->bug_count; b++) {
+            node->bugs |= (uint64_t)(strcmp(node->kind->bugs[b].name, bug) == 0) << b;
+        }
     }
     return runner_init(runner, &scenario->plan);
 }

@@ -15,7 +15,7 @@ static size_t row_count;
 
 static void read_corpus(void)
 {
-    row_count = corpus_load(rows);
+    row_count = corpus_load(CORPUS_RAFT, rows);
     cr_assert_gt(row_count, 0, "tests run in the project's folder");
 }
 

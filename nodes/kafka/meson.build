@@ -121,7 +121,6 @@ nodes_sources += files(
   'checks/ledger.c',
   'checks/ledger_reads.c',
   'checks/ledger_writes.c',
-  'checks/lines.c',
   'checks/quorum.c',
   'checks/replication.c',
   'checks/zookeeper.c',

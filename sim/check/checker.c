@@ -2,6 +2,7 @@
  * own nodes and by those of the groups that its settings name. */
 #include "sim/check/checker.h"
 #include "sim/check/ghost.h"
+#include "sim/check/logs/promises.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -90,6 +91,16 @@ void sim_observe(struct sim_env *env, uint32_t group, const void *observation)
     }
 }
 
+void sim_log_moved(struct sim_env *env, uint32_t log)
+{
+    for (uint32_t i = 0; i < env->checks->own_count; i++) {
+        struct sim_checker *c = &env->checks->own[i];
+        if (c->enabled && c->kind->promises) {
+            sim_promises_moved(c, c->kind->promises, env, log);
+        }
+    }
+}
+
 void sim_checkers_ended(struct sim_checks *checks, const struct sim_history_row *row)
 {
     for (uint32_t i = 0; i < checks->own_count; i++) {
@@ -147,7 +158,12 @@ void sim_checkers_finish(struct sim_checks *checks)
     const struct sim_world *world = checks->world;
     for (uint32_t i = 0; i < checks->own_count; i++) {
         struct sim_checker *c = &checks->own[i];
-        if (c->listens && c->kind->finish && !world->out_of_memory && !world->cut_short) {
+        const bool whole = !world->out_of_memory && !world->cut_short;
+        for (uint32_t n = 0; whole && c->enabled && n < checks->group.node_count; n++) {
+            sim_promises_finish(c, c->kind->promises,
+                                &checks->world->nodes[checks->group.first_node + n]);
+        }
+        if (whole && c->listens && c->kind->finish) {
             c->kind->finish(c->state, c);
         }
         if (c->enabled) {

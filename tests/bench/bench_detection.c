@@ -3,6 +3,7 @@
  *
  *   bench_detection [SEEDS [BUG]]          the table, in Markdown: for every bug SEEDS seeds
  *   bench_detection clean SEEDS [FIRST]    SEEDS seeds without a bug, spread over all profiles
+ *   bench_detection kafka ...              the same for the bugs of Kafka instead of Raft
  *
  * A hunt ends when the check meant for the bug fires, and the next begins with the next seed.
  * "First check" is the one that fired first in most of these seeds; it may differ from the check
@@ -14,7 +15,9 @@
 
 #include <inttypes.h>
 
-enum { SEEDS = 1000, SEEDS_MAX = 100000 };
+enum { SEEDS = 1000, SEEDS_MAX = 100000, CHECKS_MAX = 512 };
+
+static const char *list = CORPUS_RAFT;
 
 /* ---- Hunts ------------------------------------------------------------------------------ */
 
@@ -22,25 +25,34 @@ struct hunts {
     size_t found;
     double seeds[SEEDS_MAX];
     double cpu_s[SEEDS_MAX];
-    uint32_t first[SIM_CHECK_COUNT]; /* How often each check was the first to fire. */
+    uint32_t first[CHECKS_MAX]; /* How often each check of the plan was the first to fire. */
 };
+
+static const char *check_name(const struct sim_plan *plan, uint32_t i)
+{
+    return sim_check_info(plan, plan->checks[i].group, plan->checks[i].check).name;
+}
+
+static const struct sim_check_state *state_of(const struct sim_world *world, uint32_t i)
+{
+    const struct sim_plan_check *c = &sim_world_plan(world)->checks[i];
+    return sim_world_check(world, c->group, c->check);
+}
 
 static void note_first(struct hunts *hunts, const struct sim_world *world)
 {
-    uint32_t first = SIM_CHECK_COUNT;
-    for (uint32_t c = 0; c < SIM_CHECK_COUNT; c++) {
-        const struct sim_check_state *state = sim_world_check(world, 0, c);
-        if (state->violated &&
-            (first == SIM_CHECK_COUNT || state->event < sim_world_check(world, 0, first)->event)) {
+    uint32_t first = 0;
+    for (uint32_t c = 1; c < sim_world_plan(world)->check_count && c < CHECKS_MAX; c++) {
+        const struct sim_check_state *best = state_of(world, first);
+        if (state_of(world, c)->violated &&
+            (!best->violated || state_of(world, c)->event < best->event)) {
             first = c;
         }
     }
-    if (first != SIM_CHECK_COUNT) {
-        hunts->first[first]++;
-    }
+    hunts->first[first]++;
 }
 
-static void hunt(struct runner *runner, const struct sim_plan *plan, uint32_t check, uint64_t seeds,
+static void hunt(struct runner *runner, const struct sim_plan *plan, uint64_t seeds,
                  struct hunts *hunts)
 {
     double begin_s = measure_cpu_s();
@@ -51,7 +63,7 @@ static void hunt(struct runner *runner, const struct sim_plan *plan, uint32_t ch
         if (runner_run(runner, plan, seed, NULL, &world, &wall_ns) != RUNNER_DONE) {
             measure_give_up("a profile needs more memory");
         }
-        if (sim_world_check(world, 0, check)->violated) {
+        if (runner_has_caught(runner, world)) {
             const double now_s = measure_cpu_s();
             hunts->seeds[hunts->found] = (double)(seed - before);
             hunts->cpu_s[hunts->found++] = now_s - begin_s;
@@ -72,27 +84,27 @@ static void put_median(double *samples, size_t count, const char *format)
     }
 }
 
-static void put_row(const struct corpus_row *row, const struct sim_planted_bug *bug,
-                    struct hunts *hunts, uint64_t seeds)
+static void put_row(const struct sim_plan *plan, const struct corpus_row *row,
+                    const struct sim_planted_bug *bug, struct hunts *hunts, uint64_t seeds)
 {
     uint32_t first = 0;
-    for (uint32_t c = 1; c < SIM_CHECK_COUNT; c++) {
+    for (uint32_t c = 1; c < CHECKS_MAX; c++) {
         first = hunts->first[c] > hunts->first[first] ? c : first;
     }
-    const char *profile = strstr(row->profile, "swarm_");
-    const size_t length = profile ? strlen(profile) - strlen(".json") : 0;
+    const char *profile = strrchr(row->profile, '/') + 1;
+    const size_t length = strlen(profile) - strlen(".json");
     printf("| %s | `%.*s` | %zu of %" PRIu64 " |", row->bug, (int)length, profile, hunts->found,
            seeds);
     put_median(hunts->seeds, hunts->found, " %.0f |");
     put_median(hunts->cpu_s, hunts->found, " %.3f |");
-    printf(" %s | %s |\n", bug->check, hunts->found ? sim_check_infos[first].name : "-");
+    printf(" %s | %s |\n", bug->check, hunts->found ? check_name(plan, first) : "-");
     (void)fflush(stdout);
 }
 
 static int table(uint64_t seeds, const char *only)
 {
     static struct corpus_row rows[CORPUS_ROWS_MAX];
-    const size_t count = corpus_load(rows);
+    const size_t count = corpus_load(list, rows);
     int code = 0;
     printf(
         "| bug | profile | found in | median seeds | median cpu s | check meant | first check |\n"
@@ -109,10 +121,9 @@ static int table(uint64_t seeds, const char *only)
             measure_give_up("a row of the corpus has no bug, or no profile");
         }
         hunts = (struct hunts){0};
-        const uint32_t check = corpus_check(bug->check);
-        runner.hunted = sim_check_infos[check].name;
-        hunt(&runner, &scenario.plan, check, seeds, &hunts);
-        put_row(&rows[i], bug, &hunts, seeds);
+        runner.hunted = bug->check;
+        hunt(&runner, &scenario.plan, seeds, &hunts);
+        put_row(&scenario.plan, &rows[i], bug, &hunts, seeds);
         code |= hunts.found == 0;
         corpus_close(&scenario, &runner);
     }
@@ -125,11 +136,13 @@ static uint64_t alarms_of(const struct scenario *scenario, const struct sim_worl
                           uint64_t seed)
 {
     uint64_t alarms = 0;
-    for (uint32_t c = 0; c < SIM_CHECK_COUNT; c++) {
-        const struct sim_check_state *state = sim_world_check(world, 0, c);
-        if (outcome_is_finding(state->verdict) || state->verdict == SIM_UNKNOWN) {
+    for (uint32_t c = 0; c < scenario->plan.check_count; c++) {
+        const struct sim_check_state *state = state_of(world, c);
+        if ((outcome_is_finding(state->verdict) &&
+             state->verdict != scenario->plan.checks[c].expected) ||
+            state->verdict == SIM_UNKNOWN) {
             printf("%s, seed %" PRIu64 ": %s is %s: %s\n", scenario->file, seed,
-                   sim_check_infos[c].name, sim_verdict_name(state->verdict), state->detail);
+                   check_name(&scenario->plan, c), sim_verdict_name(state->verdict), state->detail);
             alarms++;
         }
     }
@@ -149,7 +162,7 @@ static bool profile_is_known(const struct corpus_row *rows, size_t row)
 static int clean(uint64_t wanted, uint64_t first_seed)
 {
     static struct corpus_row rows[CORPUS_ROWS_MAX];
-    const size_t count = corpus_load(rows);
+    const size_t count = corpus_load(list, rows);
     const double begin_s = measure_cpu_s();
     uint64_t profiles = 0;
     uint64_t alarms = 0;
@@ -195,6 +208,11 @@ static uint64_t number(const char *text)
 
 int main(int argc, char **argv)
 {
+    if (argc > 1 && strcmp(argv[1], "kafka") == 0) {
+        list = CORPUS_KAFKA;
+        argc--;
+        argv++;
+    }
     if (argc > 2 && strcmp(argv[1], "clean") == 0) {
         return clean(number(argv[2]), argc > 3 ? number(argv[3]) : 1);
     }

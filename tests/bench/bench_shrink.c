@@ -127,7 +127,7 @@ static size_t list_jobs(struct job jobs[], size_t capacity)
         (void)snprintf(job->file, sizeof job->file, "scenarios/libraft/%s.json", libraft_files[i]);
         count += node_registry_find("libraft") != NULL;
     }
-    const size_t row_count = corpus_load(rows);
+    const size_t row_count = corpus_load(CORPUS_RAFT, rows);
     for (size_t i = 0; i < row_count && count < capacity; i++, count++) {
         struct job *job = &jobs[count];
         const struct sim_planted_bug *bug = corpus_bug(rows[i].bug);

@@ -14,14 +14,10 @@ static const struct sim_fact facts[KAFKA_BROKER_FACTS] = {
     [KAFKA_BROKER_LEADS] = {.name = "leads"},
     [KAFKA_BROKER_QUEUE] = {.name = "request_queue"}};
 
-static const char *const epoch_fields[] = {"partition", "epoch", "start", NULL};
 static const char *const leader_fields[] = {"partition", "leader_epoch", "end", "unclean", NULL};
-static const char *const matched_fields[] = {"partition", NULL};
 static const char *const truncated_fields[] = {"partition", "from", "to", "high_watermark", NULL};
-static const char *const deleted_fields[] = {"partition", "start", NULL};
 static const char *const served_fields[] = {"partition", "offset", "limit", "committed", NULL};
-static const char *const committed_fields[] = {"partition", "leader_epoch", "high_watermark",
-                                               "epoch", NULL};
+static const char *const committed_fields[] = {"partition", "high_watermark", NULL};
 static const char *const zxid_fields[] = {"controller_epoch", "zxid", NULL};
 static const char *const ready_fields[] = {"controller_epoch", NULL};
 static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
@@ -30,11 +26,8 @@ static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
     [KAFKA_TELL_CONTROLLER_WROTE] = {.name = "controller_wrote",
                                      .fields = zxid_fields,
                                      .quiet = true},
-    [KAFKA_TELL_EPOCH] = {.name = "epoch", .fields = epoch_fields, .quiet = true},
     [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
-    [KAFKA_TELL_MATCHED] = {.name = "matched", .fields = matched_fields, .quiet = true},
     [KAFKA_TELL_TRUNCATED] = {.name = "truncated", .fields = truncated_fields},
-    [KAFKA_TELL_DELETED] = {.name = "deleted", .fields = deleted_fields, .quiet = true},
     [KAFKA_TELL_SERVED] = {.name = "served", .fields = served_fields, .quiet = true},
     [KAFKA_TELL_HALTED] = {.name = "disk_error"},
     [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
@@ -167,12 +160,9 @@ static void tell_committed(struct kafka_slot *slot, struct sim_env *env)
 {
     const struct kafka_replica *r = &slot->replica;
     if (r->role == KAFKA_LEADER && r->log.hw != slot->told_hw && r->log.hw > r->log.start) {
-        const int32_t epoch = kafka_epochs_at(&r->log.epochs, r->log.hw - 1);
         slot->told_hw = r->log.hw;
-        sim_tell(env, KAFKA_TELL_COMMITTED,
-                 (uint64_t[]){r->partition, (uint64_t)r->leader_epoch, (uint64_t)r->log.hw,
-                              (uint64_t)epoch},
-                 4);
+        sim_log_moved(env, r->partition);
+        sim_tell(env, KAFKA_TELL_COMMITTED, (uint64_t[]){r->partition, (uint64_t)r->log.hw}, 2);
     }
 }
 
@@ -204,7 +194,8 @@ static void settle(struct kafka_broker *b, struct sim_env *env)
 
 static void boot(struct kafka_broker *b, struct sim_env *env)
 {
-    b->self = sim_self(env) - sim_group_member(env, 0);
+    b->first_node = sim_group_member(env, 0);
+    b->self = sim_self(env) - b->first_node;
     if (b->self >= KAFKA_BROKERS_MAX) {
         sim_fail(env, "a cluster has at most %d brokers here", KAFKA_BROKERS_MAX);
     }
@@ -277,6 +268,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .commands = commands,
     .streams = true,
     .narrates = true,
+    .logs = &kafka_logs,
     .configuration = &kafka_server_configuration,
     .drawing = &kafka_drawing,
     .hears_closing = true,

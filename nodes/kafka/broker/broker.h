@@ -22,6 +22,7 @@
 #include "nodes/kafka/config/server.h"
 #include "nodes/kafka/coordinator/coordinator.h"
 #include "nodes/kafka/metadata/narrate.h"
+#include "sim/check/logs/promises.h"
 
 enum kafka_broker_fact {
     KAFKA_BROKER_STATE,
@@ -44,15 +45,12 @@ enum kafka_broker_command {
 
 /* Notifications to the checks (sim_tell()). */
 enum kafka_broker_tell {
-    KAFKA_TELL_EPOCH,     /* Of the log of a new leader: partition, epoch, start. */
-    KAFKA_TELL_LEADER,    /* partition, leader_epoch, end, unclean: after its epochs. */
-    KAFKA_TELL_MATCHED,   /* partition: a follower takes its log for a prefix of its leader's. */
+    KAFKA_TELL_LEADER,    /* partition, leader_epoch, end, unclean */
     KAFKA_TELL_TRUNCATED, /* partition, old end, new end, old high watermark */
-    KAFKA_TELL_DELETED,   /* partition, the start that retention is about to give its log */
     KAFKA_TELL_SERVED, /* partition, first offset and limit of a consumer's fetch, 1: read_committed
                         */
     KAFKA_TELL_HALTED, /* After a disk error. */
-    KAFKA_TELL_COMMITTED, /* partition, leader_epoch, high_watermark, epoch of the last record */
+    KAFKA_TELL_COMMITTED,          /* partition, high_watermark */
     KAFKA_TELL_CONTROLLER_ELECTED, /* In ZooKeeper mode: controller_epoch, zxid */
     KAFKA_TELL_CONTROLLER_READY,   /* controller_epoch: it has loaded the metadata. */
     KAFKA_TELL_CONTROLLER_WROTE,   /* controller_epoch, zxid */
@@ -135,8 +133,9 @@ struct kafka_produce_wait {
 };
 
 struct kafka_broker {
-    uint32_t self;  /* Place in its group; node.id - 1. */
-    uint32_t state; /* enum kafka_broker_state */
+    uint32_t self;       /* Place in its group; node.id - 1. */
+    uint32_t first_node; /* Of its group. */
+    uint32_t state;      /* enum kafka_broker_state */
     uint32_t timers;
     uint64_t bugs;  /* enum kafka_broker_bug */
     uint64_t rules; /* enum kafka_rule */
@@ -185,6 +184,7 @@ struct kafka_broker {
 };
 
 extern const struct sim_drawing kafka_drawing;
+extern const struct sim_logs kafka_logs;
 extern const struct sim_node_kind kafka_broker_kind;
 
 /* ---- Between its files --------------------------------------------------------------------- */

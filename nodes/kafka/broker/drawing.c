@@ -1,4 +1,4 @@
-/* How the page draws Kafka: the classes of its messages, and a broker's partitions. */
+/* A broker's partitions as the page and the invariants see them, and the classes of messages. */
 #include "sim/drawing.h"
 
 #include <stdio.h>
@@ -28,19 +28,58 @@ static bool partition(const void *state, uint32_t number, struct sim_drawn_log *
     return true;
 }
 
+/* The hint is the number of a batch: scans go backwards, so it or the one before is tried first. */
+static bool read_record(const struct kafka_log *records, const struct sim_env *env, int64_t offset,
+                        struct sim_log_entry *out)
+{
+    struct kafka_batch batch;
+    for (uint32_t attempt = out->hint ? 0 : 2; attempt < 3; attempt++) {
+        out->hint = attempt < 2 ? out->hint - attempt : kafka_log_find(records, env, offset);
+        if (kafka_log_batch(records, env, out->hint, &batch) && offset >= batch.base &&
+            offset < batch.base + batch.count) {
+            out->id.term = (uint64_t)batch.epoch;
+            out->id.digest = kafka_batch_value(&batch, (uint32_t)(offset - batch.base));
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool entry(const void *state, const struct sim_env *env, uint32_t number, int64_t offset,
                   struct sim_entry_id *id)
 {
-    const struct kafka_log *records = &kafka_slot(state, number)->replica.log;
-    struct kafka_batch batch;
-    if (!kafka_log_batch(records, env, kafka_log_find(records, env, offset), &batch) ||
-        offset < batch.base || offset >= batch.base + batch.count) {
+    struct sim_log_entry found = {.hint = 0};
+    const bool has = read_record(&kafka_slot(state, number)->replica.log, env, offset, &found);
+    *id = found.id;
+    return has;
+}
+
+static bool log_entry(const void *state, struct sim_env *env, uint32_t number, uint64_t offset,
+                      struct sim_log_entry *out)
+{
+    return read_record(&kafka_slot(state, number)->replica.log, env, (int64_t)offset, out);
+}
+
+static bool log_view(const void *state, uint32_t number, struct sim_log_view *out)
+{
+    const struct kafka_broker *b = state;
+    const struct kafka_slot *slot = kafka_slot(b, number);
+    if (!slot || slot->replica.role == KAFKA_NO_ROLE) {
         return false;
     }
-    id->term = (uint64_t)batch.epoch;
-    id->digest = kafka_batch_value(&batch, (uint32_t)(offset - batch.base));
+    const struct kafka_replica *r = &slot->replica;
+    const bool led = r->role == KAFKA_LEADER ||
+                     (slot->matched && r->leader >= 0 && r->leader != (int32_t)b->self);
+    *out = (struct sim_log_view){.epoch = (uint64_t)r->leader_epoch,
+                                 .leader = led ? b->first_node + (uint32_t)r->leader : SIM_NOBODY,
+                                 .unclean = b->image.partitions[number].recovering,
+                                 .first = (uint64_t)r->log.start,
+                                 .end = (uint64_t)r->log.leo,
+                                 .commit = (uint64_t)r->log.hw};
     return true;
 }
+
+const struct sim_logs kafka_logs = {"partition", partition_count, log_view, log_entry};
 
 const struct sim_drawing kafka_drawing = {
     .election = (const char *const[]){"Vote", "BeginQuorumEpoch", "EndQuorumEpoch", "ElectLeaders",

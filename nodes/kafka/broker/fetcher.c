@@ -13,6 +13,7 @@ static void tell_truncated(struct kafka_broker *b, struct sim_env *env,
     if (r->log.leo != before->leo) {
         kafka_narrate_truncation(&b->narrator, env, &b->image, r->partition, before->leo,
                                  r->log.leo);
+        sim_log_moved(env, r->partition);
         sim_tell(env, KAFKA_TELL_TRUNCATED,
                  (uint64_t[]){r->partition, (uint64_t)before->leo, (uint64_t)r->log.leo,
                               (uint64_t)before->hw},
@@ -255,7 +256,7 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct kaf
     struct kafka_replica *r = &slot->replica;
     if (!slot->matched) {
         slot->matched = true;
-        sim_tell(env, KAFKA_TELL_MATCHED, (uint64_t[]){r->partition}, 1);
+        sim_log_moved(env, r->partition);
     }
     take_batches(b, env, slot, part->batches);
     take_hw(&r->log, part->hw);

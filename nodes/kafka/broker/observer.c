@@ -70,11 +70,7 @@ static void controller_found(struct kafka_broker *b, struct sim_env *env, uint32
 /* Report the log of a new leader to the checks. */
 static void tell_leader(const struct kafka_replica *r, struct sim_env *env, bool unclean)
 {
-    for (uint32_t i = 0; i < r->log.epochs.count; i++) {
-        const struct kafka_epoch *e = &r->log.epochs.list[i];
-        sim_tell(env, KAFKA_TELL_EPOCH,
-                 (uint64_t[]){r->partition, (uint64_t)e->epoch, (uint64_t)e->start}, 3);
-    }
+    sim_log_moved(env, r->partition);
     sim_tell(env, KAFKA_TELL_LEADER,
              (uint64_t[]){r->partition, (uint64_t)r->leader_epoch, (uint64_t)r->log.leo, unclean},
              4);

@@ -32,7 +32,6 @@ void kafka_delete_records(struct kafka_broker *b, struct sim_env *env, struct ka
     const int64_t delay_ms =
         kafka_log_config(b, env, partition, KAFKA_CONFIG_DELETE_DELAY, KAFKA_SET_DELETE_DELAY);
     const uint64_t due_ns = sim_monotonic_ns(env) + (uint64_t)delay_ms * SIM_MS;
-    sim_tell(env, KAFKA_TELL_DELETED, (uint64_t[]){partition, (uint64_t)start}, 2);
     kafka_log_raise_start(&slot->replica.log, env, start);
     if (kafka_grow(env, &s->deletions, &s->deletion_capacity, s->deletion_count,
                    sizeof *s->deletions)) {

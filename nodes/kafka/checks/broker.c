@@ -1,4 +1,4 @@
-/* Logs, leaders, and whether every partition takes writes. */
+/* The table of the checks of brokers, and whether every partition takes writes. */
 #include "nodes/kafka/checks/checks.h"
 
 #include <inttypes.h>
@@ -6,93 +6,6 @@
 #include "nodes/kafka/checks/controllers.h"
 #include "nodes/kafka/checks/replication.h"
 #include "nodes/kafka/controller/controller.h"
-
-struct committed { /* By partition. */
-    int64_t end;   /* The highest watermark of any leader, */
-    int32_t epoch; /* and the epoch of the record before it. */
-};
-
-struct committed_kept {
-    struct kafka_lines lines;
-    struct committed *list;
-    uint32_t count;
-};
-
-static struct committed *committed_of(struct committed_kept *kept, struct sim_checker *checker,
-                                      uint32_t partition)
-{
-    if (partition >= kept->count) {
-        const uint32_t count = 2 * partition + 16;
-        struct committed *list = sim_checker_alloc(checker, count * sizeof *list);
-        if (!list) {
-            return NULL;
-        }
-        if (kept->count > 0) {
-            memcpy(list, kept->list, kept->count * sizeof *list);
-        }
-        kept->list = list;
-        kept->count = count;
-    }
-    return &kept->list[partition];
-}
-
-/* Report a leader that lacks committed records, unless the operator permitted its election. */
-static void judge_leader(struct committed_kept *kept, struct sim_checker *checker,
-                         const struct sim_told *told)
-{
-    const uint32_t partition = (uint32_t)told->words[0];
-    const int64_t end = (int64_t)told->words[2];
-    struct committed *c = committed_of(kept, checker, partition);
-    if (!c || c->end == 0) {
-        return;
-    }
-    const struct kafka_line *line = &kept->lines.list[partition];
-    const struct kafka_slot *slot = kafka_slot(sim_checker_state(checker, told->node), partition);
-    const bool has = c->end <= slot->replica.log.start ||
-                     (end >= c->end && kafka_line_at(line, c->end - 1) == c->epoch);
-    if (!told->words[3]) {
-        sim_checker_exercise(checker);
-        if (!has) {
-            sim_checker_violate(
-                checker, told->node,
-                "%s leads partition %" PRIu32 " in epoch %" PRIu64
-                " and lacks committed records: they end at offset %" PRId64 ", its log at %" PRId64,
-                sim_checker_name(checker, told->node), partition, told->words[1], c->end, end);
-        }
-    }
-    if (!has) {
-        *c = (struct committed){0}; /* Start anew after the loss. */
-    }
-}
-
-static void committed_told(void *state, struct sim_checker *checker, const struct sim_told *told)
-{
-    struct committed_kept *kept = state;
-    if (kafka_lines_told(&kept->lines, checker, told)) {
-        judge_leader(kept, checker, told);
-    } else if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_COMMITTED) {
-        struct committed *c = committed_of(kept, checker, (uint32_t)told->words[0]);
-        if (c && (int64_t)told->words[2] > c->end) {
-            *c = (struct committed){(int64_t)told->words[2], (int32_t)told->words[3]};
-        }
-    }
-}
-
-static void leaders_told(void *state, struct sim_checker *checker, const struct sim_told *told)
-{
-    if (told->kind != &kafka_broker_kind || told->tell != KAFKA_TELL_LEADER) {
-        return;
-    }
-    const uint64_t other = sim_checker_get(checker, told->words[0], told->words[1]);
-    sim_checker_exercise(checker);
-    if (other && other != told->node + 1) {
-        sim_checker_violate(checker, told->node,
-                            "%s and %s both lead partition %" PRIu64 " in epoch %" PRIu64,
-                            sim_checker_name(checker, (uint32_t)other - 1),
-                            sim_checker_name(checker, told->node), told->words[0], told->words[1]);
-    }
-    sim_checker_put(checker, told->words[0], told->words[1], told->node + 1);
-}
 
 /* ---- Writes at the end --------------------------------------------------------------------- */
 
@@ -109,6 +22,18 @@ static const struct sim_figure writable_figures[] = {
                     false},
     [HALTED] = {"brokers_halted", "times that a full or failing disk has stopped a broker", false}};
 
+/* The most complete metadata of any broker, for a cluster whose controllers are down. NULL: none is
+ * up. */
+static const struct kafka_image *known_to_brokers(const struct sim_checker *checker)
+{
+    const struct kafka_broker *best = NULL;
+    for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
+        const struct kafka_broker *b = sim_checker_state(checker, sim_checker_node(checker, i));
+        best = b && (!best || b->image.partition_count > best->image.partition_count) ? b : best;
+    }
+    return best ? &best->image : NULL;
+}
+
 /* The metadata of the most up-to-date KRaft controller, or else that in ZooKeeper. */
 static const struct kafka_image *metadata(struct sim_checker *checker)
 {
@@ -119,8 +44,9 @@ static const struct kafka_image *metadata(struct sim_checker *checker)
             sim_checker_state(checker, sim_checker_node_of(checker, group, i));
         best = c && (!best || c->quorum.hw > best->quorum.hw) ? c : best;
     }
-    return best && best->image.topic_count > 0 ? &best->image
-                                               : kafka_check_zookeeper_image(checker);
+    const struct kafka_image *image =
+        best && best->image.topic_count > 0 ? &best->image : kafka_check_zookeeper_image(checker);
+    return image && image->topic_count > 0 ? image : known_to_brokers(checker);
 }
 
 /* The replica of the designated leader; NULL unless that broker is up and leads. */
@@ -186,16 +112,15 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
     {.name = "committed_kept",
      .summary = "A partition's new leader has every record that an earlier leader committed, "
                 "unless its election was unclean.",
-     .state_bytes = sizeof(struct committed_kept),
-     .told = committed_told},
+     .promises = SIM_PROMISE_LEADER_COMPLETE},
     {.name = "logs_match",
      .summary = "The log of a follower that fetches is a prefix of its leader's log.",
-     .told = kafka_match_told,
-     .finish = kafka_match_finish},
+     .promises = SIM_PROMISE_MATCHING},
     {.name = "high_watermark_safe",
      .summary = "A high watermark lies within its log, covers only records that all of the ISR and "
                 "ELR have, and never falls on a leader. No replica truncates below it, unless an "
                 "election was unclean.",
+     .promises = SIM_PROMISE_COMMIT_MONOTONIC,
      .told = kafka_watermark_told},
     {.name = "reads_stable",
      .summary = "Brokers serve consumers only committed records, and with read_committed only "
@@ -208,7 +133,7 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
      .finish = reassignments_finish},
     {.name = "one_leader_an_epoch",
      .summary = "No two brokers lead a partition in the same leader epoch.",
-     .told = leaders_told},
+     .promises = SIM_PROMISE_ONE_LEADER},
     {.name = "one_controller_an_epoch",
      .summary = "No controller epoch has two controllers.",
      .state_bytes = sizeof(struct kafka_failovers),

@@ -14,18 +14,35 @@ static const struct sim_figure figures[FIGURES] = {
     [SNAPSHOTS] = {"snapshots_fetched", "metadata snapshots that controllers and brokers fetched",
                    false}};
 
-enum { LEADER_OF_EPOCH, DIGEST_AT_OFFSET }; /* The checker's maps. */
-
-/* Remember the first value of a key; false if `value` differs from it. */
-static bool agrees(struct sim_checker *checker, uint64_t map, uint64_t key, uint64_t value)
+static uint32_t one_log(const void *state)
 {
-    const uint64_t known = sim_checker_get(checker, map, key);
-    sim_checker_exercise(checker);
-    if (!known) {
-        sim_checker_put(checker, map, key, value + 1);
-    }
-    return !known || known == value + 1;
+    return 1;
 }
+
+static bool view(const void *state, uint32_t number, struct sim_log_view *out)
+{
+    const struct kafka_controller *c = state;
+    const struct kafka_quorum *q = &c->quorum;
+    *out = (struct sim_log_view){.epoch = (uint64_t)q->ballot.epoch,
+                                 .leader = q->role == KAFKA_QUORUM_LEADER ? c->node : SIM_NOBODY,
+                                 .first = (uint64_t)q->log.start.offset,
+                                 .end = (uint64_t)q->log.end,
+                                 .commit = (uint64_t)q->hw};
+    return true;
+}
+
+static bool entry(const void *state, struct sim_env *env, uint32_t number, uint64_t offset,
+                  struct sim_log_entry *out)
+{
+    const struct kafka_controller *c = state;
+    const struct kafka_metalog_record record =
+        kafka_metalog_read(&c->quorum.log, env, (int64_t)offset);
+    out->id = (struct sim_entry_id){(uint64_t)record.epoch,
+                                    sim_hash_bytes(record.bytes, record.size_bytes)};
+    return true;
+}
+
+const struct sim_logs kafka_metadata_logs = {"metadata log", one_log, view, entry};
 
 static void told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
@@ -33,21 +50,9 @@ static void told(void *state, struct sim_checker *checker, const struct sim_told
     if (told->kind != &kafka_controller_kind) {
         return;
     }
-    const char *name = sim_checker_name(checker, told->node);
+
     counts[ELECTIONS] += told->tell == KAFKA_TELL_ELECTED;
     counts[SNAPSHOTS] += told->tell == KAFKA_TELL_SNAPSHOT;
-    if (told->tell == KAFKA_TELL_ELECTED &&
-        !agrees(checker, LEADER_OF_EPOCH, told->words[0], told->node)) {
-        sim_checker_violate(checker, told->node, "%s is the second leader of epoch %" PRIu64, name,
-                            told->words[0]);
-    }
-    if (told->tell == KAFKA_TELL_METADATA &&
-        !agrees(checker, DIGEST_AT_OFFSET, told->words[0], told->words[1] % INT64_MAX)) {
-        sim_checker_violate(checker, told->node,
-                            "%s commits a metadata record at offset %" PRIu64
-                            ", where another one was committed before",
-                            name, told->words[0]);
-    }
 }
 
 static void finish(void *state, struct sim_checker *checker)
@@ -68,9 +73,12 @@ static void finish(void *state, struct sim_checker *checker)
 
 const struct sim_check_kind kafka_quorum_check = {
     .name = "metadata_agrees",
-    .summary = "Controllers elect one leader an epoch, and commit the same record at each offset "
+    .summary = "Controllers elect one leader an epoch, which has all committed records, and commit "
+               "the same record at each offset "
                "of the metadata log.",
     .state_bytes = FIGURES * sizeof(uint64_t),
+    .promises = SIM_PROMISE_ONE_LEADER | SIM_PROMISE_COMMIT_KEPT | SIM_PROMISE_LEADER_COMPLETE |
+                SIM_PROMISE_COMMIT_MONOTONIC,
     .told = told,
     .finish = finish,
     .figures = figures,

@@ -2,8 +2,9 @@
 #ifndef NODES_KAFKA_CHECKS_QUORUM_H
 #define NODES_KAFKA_CHECKS_QUORUM_H
 
-#include "sim/node.h"
+#include "sim/check/logs/promises.h"
 
 extern const struct sim_check_kind kafka_quorum_check;
+extern const struct sim_logs kafka_metadata_logs;
 
 #endif

@@ -47,63 +47,6 @@ static bool seek(struct cursor *c, int64_t offset)
     return offset < c->batch.base + c->batch.count;
 }
 
-/* ---- logs_match ---------------------------------------------------------------------------- */
-
-static bool agree_at(struct cursor *a, struct cursor *b, int64_t offset)
-{
-    return seek(a, offset) && seek(b, offset) && a->batch.epoch == b->batch.epoch &&
-           kafka_batch_value(&a->batch, (uint32_t)(offset - a->batch.base)) ==
-               kafka_batch_value(&b->batch, (uint32_t)(offset - b->batch.base));
-}
-
-/* Compare the last `batches` of a follower with its leader's, if that still leads in its epoch. */
-static void compare(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r,
-                    uint64_t batches)
-{
-    const uint32_t other = sim_checker_node(checker, (uint32_t)r->leader);
-    const struct kafka_replica *leader = replica_of(checker, other, r->partition);
-    if (!leader || leader->leader_epoch != r->leader_epoch) {
-        return;
-    }
-    struct cursor own = at_end(checker, node, &r->log);
-    struct cursor leaders = at_end(checker, other, &leader->log);
-    for (int64_t offset = r->log.leo - 1;
-         offset >= r->log.start && offset >= leader->log.start && batches-- > 0;
-         offset = own.batch.base - 1) {
-        sim_checker_exercise(checker);
-        if (!agree_at(&own, &leaders, offset)) {
-            sim_checker_violate(checker, node,
-                                "%s follows %s in partition %" PRIu32
-                                ", but their logs differ at offset %" PRId64,
-                                sim_checker_name(checker, node), sim_checker_name(checker, other),
-                                r->partition, offset);
-            return;
-        }
-    }
-}
-
-/* A divergence that truncation has missed is at the log's end. */
-void kafka_match_told(void *state, struct sim_checker *checker, const struct sim_told *told)
-{
-    if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_MATCHED) {
-        compare(checker, told->node, replica_of(checker, told->node, (uint32_t)told->words[0]), 1);
-    }
-}
-
-void kafka_match_finish(void *state, struct sim_checker *checker)
-{
-    for (uint32_t n = 0; n < sim_checker_nodes(checker); n++) {
-        const uint32_t node = sim_checker_node(checker, n);
-        const struct kafka_broker *b = sim_checker_state(checker, node);
-        for (uint32_t i = 0; b && i < b->slot_capacity; i++) {
-            const struct kafka_slot *slot = b->slots[i];
-            if (slot && slot->replica.role == KAFKA_FOLLOWER && slot->matched) {
-                compare(checker, node, &slot->replica, UINT64_MAX);
-            }
-        }
-    }
-}
-
 /* ---- high_watermark_safe ------------------------------------------------------------------- */
 
 /* The check's map has, by partition and node, the high watermark of that leader; and under this
@@ -142,11 +85,6 @@ static void judge_advance(struct sim_checker *checker, uint32_t node, const stru
     const int64_t before = (int64_t)sim_checker_get(checker, r->partition, node);
     if (r->log.hw > before) {
         judge_commit(checker, node, r);
-    } else if (r->log.hw < before) {
-        sim_checker_violate(checker, node,
-                            "%s leads partition %" PRIu32
-                            ", and its high watermark falls from %" PRId64 " to %" PRId64,
-                            sim_checker_name(checker, node), r->partition, before, r->log.hw);
     }
     sim_checker_put(checker, r->partition, node, (uint64_t)r->log.hw);
 }
@@ -162,13 +100,7 @@ void kafka_watermark_told(void *state, struct sim_checker *checker, const struct
         return;
     }
     const char *name = sim_checker_name(checker, told->node);
-    sim_checker_exercise(checker);
-    if (r->log.hw < r->log.start || r->log.hw > r->log.leo) {
-        sim_checker_violate(checker, told->node,
-                            "%s has the high watermark %" PRId64 " in partition %" PRIu32
-                            ", outside its log of %" PRId64 " to %" PRId64,
-                            name, r->log.hw, r->partition, r->log.start, r->log.leo);
-    } else if (tell == KAFKA_TELL_COMMITTED) {
+    if (tell == KAFKA_TELL_COMMITTED) {
         judge_advance(checker, told->node, r);
     } else if (tell == KAFKA_TELL_LEADER) {
         sim_checker_put(checker, r->partition, told->node, (uint64_t)r->log.hw);
@@ -237,7 +169,7 @@ void kafka_served_told(void *state, struct sim_checker *checker, const struct si
     if (told->tell == KAFKA_TELL_SERVED) {
         judge_read(state, checker, told);
     } else if (told->tell == KAFKA_TELL_COMMITTED &&
-               told->words[2] > sim_checker_get(checker, told->words[0], BY_PARTITION)) {
-        sim_checker_put(checker, told->words[0], BY_PARTITION, told->words[2]);
+               told->words[1] > sim_checker_get(checker, told->words[0], BY_PARTITION)) {
+        sim_checker_put(checker, told->words[0], BY_PARTITION, told->words[1]);
     }
 }

@@ -238,6 +238,7 @@ static void broker_asks(struct kafka_controller *c, struct sim_env *env,
 
 static void boot(struct kafka_controller *c, struct sim_env *env)
 {
+    c->node = sim_self(env);
     c->rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION));
     c->bugs = kafka_bugs(env, KAFKA_CONTROLLER_BUGS);
     const struct kafka_quorum_config config = {
@@ -298,6 +299,7 @@ const struct sim_node_kind kafka_controller_kind = {
     .fact_count = KAFKA_CONTROLLER_FACTS,
     .streams = true,
     .narrates = true,
+    .logs = &kafka_metadata_logs,
     .configuration = &kafka_server_configuration,
     .hears_closing = true,
     .commands = kafka_quorum_commands,

@@ -53,6 +53,7 @@ struct kafka_controller {
     uint64_t rules;    /* enum kafka_rule */
     int64_t applied;   /* The image has all records below this. */
     int64_t published; /* `applied` when the facts were last published. */
+    uint32_t node;     /* Its own number. */
     bool active;
     bool in_zookeeper; /* Part of a broker; zk/controller.c stores its image and sends its answers.
                         */

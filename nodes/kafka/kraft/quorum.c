@@ -1,5 +1,6 @@
 /* The roles of a controller in its quorum, and the events that change them. */
 #include "nodes/kafka/kraft/quorum_internal.h"
+#include "sim/check/logs/promises.h"
 
 #define SHUTDOWN_NS (5 * SIM_S) /* A leader that shuts down waits this long for a successor. */
 
@@ -11,7 +12,6 @@ const char *const kafka_quorum_commands[] = {[SHUT_DOWN] = "controlled_shutdown"
 
 const struct sim_tell_info kafka_quorum_tells[KAFKA_QUORUM_TELLS] = {
     [KAFKA_TELL_ELECTED] = {"elected", (const char *const[]){"epoch", NULL}, true},
-    [KAFKA_TELL_METADATA] = {"committed", (const char *const[]){"offset", "digest", NULL}, true},
     [KAFKA_TELL_SNAPSHOT] = {"snapshot_sent", (const char *const[]){"end", NULL}, false},
 };
 
@@ -89,6 +89,7 @@ void kafka_quorum_lead(struct kafka_quorum *q, struct sim_env *env)
         q->peers[i] = (struct kafka_quorum_peer){.end = -1, .fetched_ns = sim_monotonic_ns(env)};
     }
     kafka_quorum_save_ballot(q, env);
+    sim_log_moved(env, 0);
     sim_tell(env, KAFKA_TELL_ELECTED, (uint64_t[]){(uint64_t)q->ballot.epoch}, 1);
     kafka_record_leader_change(&out, (int32_t)q->self);
     (void)kafka_quorum_append(q, env, bytes, out.size);
@@ -163,11 +164,9 @@ void kafka_quorum_commit(struct kafka_quorum *q, struct sim_env *env, int64_t hw
 {
     for (; q->hw < hw; q->hw++) {
         const struct kafka_metalog_record record = kafka_metalog_read(&q->log, env, q->hw);
-        const uint64_t digest =
-            sim_hash_bytes(record.bytes, record.size_bytes) + (uint32_t)record.epoch;
-        sim_tell(env, KAFKA_TELL_METADATA, (uint64_t[]){(uint64_t)q->hw, digest}, 2);
         q->new_bytes += KAFKA_METALOG_RECORD_HEADER + record.size_bytes;
     }
+    sim_log_moved(env, 0);
     const uint64_t now_ns = sim_monotonic_ns(env);
     const bool is_old =
         q->config.snapshot_ns > 0 && now_ns - q->snapshot_ns >= q->config.snapshot_ns;

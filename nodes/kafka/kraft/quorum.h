@@ -37,7 +37,6 @@ enum kafka_quorum_role {
 /* The tells of the controller's kind. */
 enum kafka_quorum_tell {
     KAFKA_TELL_ELECTED,  /* epoch */
-    KAFKA_TELL_METADATA, /* offset, digest: this record is committed. */
     KAFKA_TELL_SNAPSHOT, /* end offset: of a snapshot that the leader sends. */
     KAFKA_QUORUM_TELLS
 };
