@@ -114,6 +114,7 @@ if not get_option('core_only')
     'kafka_traces': [nodes_dep, cjson_dep],
     'kafka_questions': [scenarios_dep],
     'kafka_bugs': [scenarios_dep],
+  'kafka_brokers': [scenarios_dep],
   'check_promises': [scenarios_dep],
     'kafka_clients': [scenarios_dep],
     'kafka_capture': [scenarios_dep],

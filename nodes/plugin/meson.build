@@ -4,7 +4,7 @@ plugin_lib = static_library('plugin', 'imports.c', 'load.c', dependencies: nodes
   include_directories: root_inc)
 nodes_dep = declare_dependency(link_with: plugin_lib, dependencies: [nodes_dep, meson.get_compiler('c').find_library('dl')])
 
-plugin_headers = files('../../sim/base/base.h', '../../sim/check/checker.h',
+plugin_headers = files('../../sim/base/base.h', '../../sim/check/checker.h', '../../sim/check/logs/promises.h',
   '../../sim/client/history.h', '../../sim/node.h', '../../sim/operation.h', 'plugin.h')
 # The functions of these headers are all that the program exports.
 plugin_exports = custom_target('plugin_exports', input: plugin_headers, output: 'plugin_exports.list',
@@ -28,6 +28,7 @@ plugin_libs = [plugin_kv_lib, plugin_foreign_lib]
 # Headers lie in include/fallacy/ as they do here.
 install_headers('../../sim/base/banned.h', '../../sim/base/base.h', subdir: 'fallacy/sim/base')
 install_headers('../../sim/check/checker.h', subdir: 'fallacy/sim/check')
+install_headers('../../sim/check/logs/promises.h', subdir: 'fallacy/sim/check/logs')
 install_headers('../../sim/client/history.h', subdir: 'fallacy/sim/client')
 install_headers('../../sim/drawing.h', '../../sim/node.h', '../../sim/operation.h', subdir: 'fallacy/sim')
 install_headers('../kv/kv.h', '../kv/table.h', subdir: 'fallacy/nodes/kv')

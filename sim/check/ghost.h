@@ -374,4 +374,9 @@ void sim_check_convergence(struct sim_checks *checks); /* At the end. */
 /* ---- consistency.c -------------------------------------------------------------------------- */
 void sim_check_consistency(struct sim_checks *checks); /* At the end. */
 
+/* logs/promises.c. These use the keys of the checker's map that have the highest bit. */
+void sim_promises_moved(struct sim_checker *checker, uint32_t promises, struct sim_env *env,
+                        uint32_t log);
+void sim_promises_finish(struct sim_checker *checker, uint32_t promises, struct sim_env *env);
+
 #endif

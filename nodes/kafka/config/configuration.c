@@ -191,6 +191,11 @@ static void review_control_plane(const struct sim_plan *plan, uint32_t group,
                        "ConfigException: a broker needs a group of kind kafka_controller here, or "
                        "zookeeper.connect");
     }
+    if (!zookeeper && node->kind == &kafka_broker_kind && version_of(node) < KAFKA_KRAFT_3_3) {
+        kafka_refuse(review, "kafka.version",
+                     "ConfigException: %s needs zookeeper.connect, a group of kind zookeeper",
+                     kafka_versions[version_of(node)]);
+    }
     if (!zookeeper) {
         review_changes(plan, group, review);
     }

@@ -20,6 +20,7 @@ static const struct sim_fact facts[KAFKA_CONTROLLER_FACTS] = {
     [KAFKA_CONTROLLER_BROKERS] = {.name = "active_brokers"},
     [KAFKA_CONTROLLER_MIGRATION] = {.name = "migration", .values = migration_phases},
     [KAFKA_CONTROLLER_OFFLINE] = {.name = "offline_partitions"},
+    [KAFKA_CONTROLLER_UNDER_REPLICATED] = {.name = "under_replicated_partitions"},
     [KAFKA_CONTROLLER_UNDER_MIN_ISR] = {.name = "under_min_isr_partitions"}};
 
 /* ---- Records and answers ------------------------------------------------------------------- */
@@ -140,9 +141,11 @@ static void publish(const struct kafka_controller *c, struct sim_env *env)
 {
     uint32_t offline = 0;
     uint32_t refusing = 0;
+    uint32_t lacking = 0;
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         const struct kafka_partition_info *p = &c->image.partitions[i];
         offline += p->leader < 0;
+        lacking += kafka_set_size(p->isr) < p->replica_count;
         refusing +=
             p->leader >= 0 && kafka_set_size(p->isr) < kafka_effective_min_isr(&c->image, p);
     }
@@ -150,6 +153,7 @@ static void publish(const struct kafka_controller *c, struct sim_env *env)
     sim_publish(env, KAFKA_CONTROLLER_MIGRATION, c->image.migration);
     sim_publish(env, KAFKA_CONTROLLER_OFFLINE, offline);
     sim_publish(env, KAFKA_CONTROLLER_UNDER_MIN_ISR, refusing);
+    sim_publish(env, KAFKA_CONTROLLER_UNDER_REPLICATED, lacking);
 }
 
 /* Common work after every event. */

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "sim/check/checker.h"
-#include "sim/world/world_internal.h"
+#include "sim/check/ghost.h"
 
 struct replica {
     struct sim_checker *checker;

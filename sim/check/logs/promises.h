@@ -52,9 +52,4 @@ struct sim_logs {
  * leader. Appends need no call. */
 void sim_log_moved(struct sim_env *env, uint32_t log);
 
-/* For sim/check/checker.c. They use the keys of the checker's map that have the highest bit. */
-void sim_promises_moved(struct sim_checker *checker, uint32_t promises, struct sim_env *env,
-                        uint32_t log);
-void sim_promises_finish(struct sim_checker *checker, uint32_t promises, struct sim_env *env);
-
 #endif
