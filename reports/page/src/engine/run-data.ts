@@ -196,7 +196,12 @@ export function toRunData(trace: Trace): RunData {
     why,
     lesson,
     source,
-    scenario: JSON.stringify({ ...head.scenario, $schema: undefined, seed: result.seed }, null, 2),
+    // The chosen system is applied already; applying it again would undo later changes.
+    scenario: JSON.stringify(
+      { ...head.scenario, $schema: undefined, system: undefined, seed: result.seed },
+      null,
+      2,
+    ),
     steps: lessonSteps(head.scenario),
     durationNs: head.durationNs,
     endNs,

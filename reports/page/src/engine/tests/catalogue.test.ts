@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { unpack } from '../block';
 import { withExpectation } from '../changes';
@@ -47,8 +48,9 @@ function expectConsistentTrace(name: string) {
 
 test.each([...new Set(live.map(({ folder }) => folder))])(
   'each scenario in %s has the hash of the command line',
-  (folder) => {
+  async (folder) => {
     for (const { name, text } of live.filter((entry) => entry.folder === folder)) {
+      await setImmediate(); // Vitest fails if a test blocks its thread for a minute.
       const wanted = golden.get(`scenarios/${name}.json`);
       simulator.load(text, []);
       const { hash, events } =
