@@ -42,7 +42,10 @@ static void registration_read(struct kafka_broker *b, struct sim_env *env,
 {
     struct kafka_zk_broker *z = b->zk;
     if (stat->owner != z->client.session) {
-        sim_log(env, "NodeExistsException: another session holds this broker's id");
+        if (!z->blocked) {
+            sim_log(env, "NodeExistsException: it cannot register until its last session expires");
+        }
+        z->blocked = true;
         sim_timer_set(env, z->timers + KAFKA_ZK_TIMER_REGISTER, REGISTER_RETRY_NS);
         return;
     }
@@ -108,6 +111,7 @@ static void follow_election(struct kafka_zk_broker *z, struct sim_env *env,
     kafka_zk_controller_reset(&z->controller, env, &z->client, z->election.epoch);
     sim_publish(env, KAFKA_BROKER_CONTROLLER, z->election.epoch);
     if (z->election.epoch > 0) {
+        sim_log(env, "becomes the controller, in epoch %d", (int)z->election.epoch);
         sim_tell(env, KAFKA_TELL_CONTROLLER_ELECTED,
                  (uint64_t[]){(uint64_t)z->election.epoch, z->election.zxid}, 2);
     }
@@ -122,6 +126,8 @@ static void take_news(struct kafka_broker *b, struct sim_env *env, const struct 
     }
     if (news->kind == ZK_SESSION_STARTED) {
         register_broker(b, env);
+    } else if (news->kind == ZK_SESSION_EXPIRED) {
+        sim_log(env, "learns that its ZooKeeper session has expired");
     } else if (token.request == KAFKA_ZK_READ_REGISTRATION) {
         registration_read(b, env, &news->stat);
     } else if (token.request >= KAFKA_ZK_DELETE_ISR_CHANGE && news->error == ZK_OK) {

@@ -27,6 +27,7 @@ struct kafka_zk_broker {
     struct kafka_zk_election election;
     struct kafka_zk_controller controller;
     int64_t czxid; /* Of its last registration in ZooKeeper; -1: none. */
+    bool blocked;  /* It has found the znode of its last incarnation. */
     uint32_t shutdown_attempts;
 
     /* The controller that it obeys. */

@@ -43,6 +43,9 @@ static kafka_set update_brokers(struct kafka_zk_controller *c, struct sim_env *e
         struct kafka_broker_info *info = &c->core.image.brokers[i];
         const kafka_set was_live = before & kafka_bit(i);
         if (!r->czxid) {
+            if (was_live) {
+                sim_log(env, "broker %d has left ZooKeeper: its session has ended", (int)i + 1);
+            }
             info->fenced = true;
         } else if (!was_live || (sees_bounces && info->epoch != (int64_t)r->czxid)) {
             c->bounced |= was_live;
@@ -74,6 +77,26 @@ static void renew_restarted_leaders(struct kafka_zk_controller *c)
             p->partition_epoch++;
         }
     }
+}
+
+/* Restore the preferred leadership of the brokers that lack too large a share of theirs. */
+static void rebalance(struct kafka_controller *core, struct sim_env *env)
+{
+    int64_t excess[KAFKA_BROKERS_MAX] = {0};
+    for (uint32_t i = 0; i < core->image.partition_count; i++) {
+        const struct kafka_partition_info *p = &core->image.partitions[i];
+        excess[p->replicas[0]] +=
+            100 * (p->leader != p->replicas[0]) - sim_setting(env, KAFKA_SET_IMBALANCE);
+    }
+    for (uint32_t i = 0; i < core->image.partition_count; i++) {
+        const struct kafka_partition_info *p = &core->image.partitions[i];
+        if (sim_setting(env, KAFKA_CONTROLLER_REBALANCE) && excess[p->replicas[0]] > 0 &&
+            (p->isr & kafka_active_brokers(&core->image) & kafka_bit(p->replicas[0]))) {
+            kafka_change_partition(core, env, i, p->isr, 0, KAFKA_ELECT_PREFERRED);
+        }
+    }
+    sim_timer_set(env, core->timers + KAFKA_TIMER_REBALANCE,
+                  (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
 }
 
 static void shut_down(struct kafka_controller *core, struct sim_env *env,
@@ -130,6 +153,10 @@ static void handle_current(struct kafka_zk_controller *c, struct sim_env *env)
     const uint64_t rules = c->core.rules;
     if (is_request(&event, KAFKA_CONTROLLED_SHUTDOWN)) {
         shut_down(&c->core, env, &event);
+        return;
+    }
+    if (event.kind == SIM_EVENT_TIMER && event.timer == c->core.timers + KAFKA_TIMER_REBALANCE) {
+        rebalance(&c->core, env);
         return;
     }
     if (is_request(&event, KAFKA_ALTER_PARTITION)) {

@@ -77,6 +77,9 @@ static void isr_written(struct kafka_broker *b, struct sim_env *env, struct kafk
     const struct kafka_around around = kafka_around(b, env);
     struct kafka_zk_partition *known = &b->zk->partitions[r->partition];
     if (r->role == KAFKA_LEADER && known->proposed && version == known->version + 1) {
+        struct kafka_partition_info state = b->image.partitions[r->partition];
+        state.isr = r->pending_isr;
+        kafka_narrate_change(&b->narrator, env, &b->image, r->partition, &state);
         known->version = version;
         known->proposed = false;
         kafka_isr_committed(r, &around, r->pending_isr, r->partition_epoch + 1);

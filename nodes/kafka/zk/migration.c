@@ -5,6 +5,9 @@ static void write_phase(struct kafka_controller *c, struct sim_env *env,
 {
     uint8_t bytes[KAFKA_RECORD_BYTES];
     struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    sim_log(env, phase == KAFKA_DUAL_WRITE
+                     ? "has copied the metadata from ZooKeeper: dual writes begin"
+                     : "finalizes the migration: dual writes end");
     kafka_record_migration(&record, phase);
     kafka_controller_write(c, env, &record);
 }

@@ -227,6 +227,9 @@ static void write_answered(struct kafka_zk_store *s, struct sim_env *env,
             s->stats[token.number] = news->stat;
         }
     } else if (news->failed_op == 0) {
+        if (!s->deposed) {
+            sim_log(env, "ZooKeeper refuses its write: there is a later controller");
+        }
         s->deposed = true;
     } else if (token.request == KAFKA_ZK_WRITE_PARTITION) {
         s->conflict = true;
@@ -248,6 +251,10 @@ void kafka_zk_store_news(struct kafka_zk_store *s, struct sim_env *env, const st
     }
     if (s->abandoned > 0) {
         s->abandoned--;
+        if (token.request == KAFKA_ZK_WRITE_PARTITION && s->abandoned == 0) {
+            sim_log(env, "ZooKeeper %s a write from its time as controller",
+                    news->error ? "refuses" : "accepts");
+        }
         return;
     }
     s->pending--;
