@@ -116,6 +116,8 @@ if not get_option('core_only')
     'kafka_bugs': [scenarios_dep],
   'kafka_brokers': [scenarios_dep],
   'check_promises': [scenarios_dep],
+    'kafka_assignors': [nodes_dep],
+    'kafka_guarantees': [scenarios_dep],
     'kafka_clients': [scenarios_dep],
     'kafka_capture': [scenarios_dep],
     'kafka_cluster': [scenarios_dep],

@@ -22,30 +22,37 @@ static const struct question {
 } questions[] = {
     /* 45 s after its last heartbeat the other one has its partition, too. */
     {"a dead member is removed", "2min", "--partitions 2 --replication-factor 3",
-     WRITER("") ", " READERS(2, ""), "{\"at\": \"30s\", \"kill\": \"consumer1\"}", "rebalances", 2,
-     2},
+     WRITER(", \"throughput\": 10, \"keys\": 100") ", " READERS(2, ""),
+     "{\"at\": \"30s\", \"kill\": \"consumer1\"}", "rebalances", 2, 2},
     {"a dead member's partition is read", "2min", "--partitions 2 --replication-factor 3",
-     WRITER("") ", " READERS(2, ""), "{\"at\": \"30s\", \"kill\": \"consumer1\"}", "lag", 0, 600},
+     WRITER(", \"throughput\": 10, \"keys\": 100") ", " READERS(2, ""),
+     "{\"at\": \"30s\", \"kill\": \"consumer1\"}", "lag", 0, 60},
     {"a member that closes leaves at once", "40s", "--partitions 2 --replication-factor 3",
-     WRITER("") ", " READERS(2, ""),
+     WRITER(", \"throughput\": 10, \"keys\": 100") ", " READERS(2, ""),
      "{\"at\": \"30s\", \"command\": {\"of\": \"consumer1\", \"name\": \"close\"}}", "rebalances",
      2, 2},
-    /* Emptied at 40 s, joined at 50 s, and 3 s later there is a third generation. */
+    /* The second generation, at 40 s, is empty. The third begins 3 s after the join at 50 s. */
     {"an emptied group waits for others again", "52s", "--partitions 1 --replication-factor 3",
      READERS(1, ", \"session.timeout.ms\": 10000"),
-     "{\"at\": \"30s\", \"kill\": \"consumer\", \"for\": \"20s\"}", "rebalances", 1, 1},
+     "{\"at\": \"30s\", \"kill\": \"consumer\", \"for\": \"20s\"}", "rebalances", 2, 2},
     {"an emptied group joins after that", "54s", "--partitions 1 --replication-factor 3",
      READERS(1, ", \"session.timeout.ms\": 10000"),
      "{\"at\": \"30s\", \"kill\": \"consumer\", \"for\": \"20s\"}", "rebalances", 3, 3},
-    {"a paused member joins once when it is back", "5min", "--partitions 2 --replication-factor 3",
-     WRITER("") ", " READERS(2, ""),
+    {"a paused member joins once when it is back", "140s", "--partitions 2 --replication-factor 3",
+     WRITER(", \"throughput\": 10, \"keys\": 100") ", " READERS(2, ""),
      "{\"at\": \"30s\", \"pause\": \"consumer1\", \"for\": \"90s\"}", "rebalances", 3, 3},
     /* The new coordinator reads the group from the log. */
     {"another coordinator needs no rebalance", "60s", "--replica-assignment 2:3",
-     WRITER("") ", " READERS(1, ""), "{\"at\": \"30s\", \"kill\": \"broker1\"}", "rebalances", 1,
-     1},
+     WRITER(", \"throughput\": 10, \"keys\": 100") ", " READERS(1, ""),
+     "{\"at\": \"30s\", \"kill\": \"broker1\"}", "rebalances", 1, 1},
     {"who never joins waits", "60s", "--partitions 1 --replication-factor 1", READERS(1, ""),
      "{\"at\": \"0s\", \"kill\": \"broker1\"}", "join_max", 59, 60},
+    {"a dead member is removed under KIP-848", "70s", "--partitions 2 --replication-factor 3",
+     READERS(2, ", \"group.protocol\": \"consumer\""), "{\"at\": \"20s\", \"kill\": \"consumer1\"}",
+     "rebalances", 3, 3},
+    {"acks=0 goes on after a reset connection", "12s", "--partitions 1 --replication-factor 3",
+     WRITER(", \"acks\": 0"), "{\"at\": \"6s\", \"disconnect\": \"producer\"}", "write_outage_max",
+     0, 3},
     /* Its connection closes, and records wait for the next leader. */
     {"acks=0 leaves a dead leader", "90s", "--partitions 1 --replication-factor 3",
      WRITER(", \"acks\": 0"), "{\"at\": \"20s\", \"kill\": \"broker1\"}", "sent_lost", 0, 20},
@@ -86,7 +93,7 @@ static double ask(struct runner *runner, const struct scenario *s, const char *f
 {
     const struct sim_found found = sim_figure_named(must_run(runner, &s->plan, seed, NULL), figure);
     cr_assert_not_null(found.name, "%s", figure);
-    return found.is_time ? (double)found.value / 1e9 : (double)found.value;
+    return found.unit == SIM_UNIT_NS ? (double)found.value / 1e9 : (double)found.value;
 }
 
 Test(kafka_clients, go_through_failures, .timeout = 300)
@@ -179,12 +186,7 @@ Test(kafka_clients, see_at_most_64_brokers, .timeout = 300)
              "{\"kind\": \"kafka_broker\", \"name\": \"broker\", \"count\": 65, "
              "\"config\": {\"controller.quorum.bootstrap.servers\": \"controller\"}}]}";
     struct scenario s;
-    struct runner runner = {0};
-    must_parse(&s, text);
-    cr_assert(sim_plan_add_all_checks(&s.plan, false));
-    cr_assert(runner_init(&runner, &s.plan), "%s", runner.problem);
-    cr_expect(is_violated(must_run(&runner, &s.plan, 1, NULL), "crash_free"));
-    runner_release(&runner);
+    cr_expect_neq(parse(&s, text), SIM_OK);
     scenario_release(&s);
 }
 
@@ -192,8 +194,9 @@ Test(kafka_clients, see_at_most_64_brokers, .timeout = 300)
  * cut. */
 Test(kafka_clients, losses_are_the_same_before_a_restart, .timeout = 300)
 {
-    struct question q = {
-        .duration = "80s", .topic = "--partitions 1 --replication-factor 1", .clients = WRITER("")};
+    struct question q = {.duration = "80s",
+                         .topic = "--partitions 1 --replication-factor 1",
+                         .clients = WRITER(", \"throughput\": 10")};
     double lost[2][10];
     for (int returns = 0; returns < 2; returns++) {
         struct scenario s;

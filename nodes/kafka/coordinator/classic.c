@@ -79,11 +79,6 @@ void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
 
 /* ---- Requests ------------------------------------------------------------------------------ */
 
-static int unknown_member(const struct kafka_group *g, uint64_t instance)
-{
-    return kafka_group_instance(g, instance) ? KAFKA_FENCED_INSTANCE_ID : KAFKA_UNKNOWN_MEMBER_ID;
-}
-
 /* A repeated JoinGroup needs no rebalance, and neither does a static member that has restarted
  * (KIP-345). `m` is NULL for a new member id. */
 static bool keeps_generation(const struct kafka_group *g, const struct kafka_group_member *m,
@@ -111,7 +106,9 @@ int kafka_classic_join(const struct kafka_context *x, struct kafka_group *g,
         return KAFKA_INCONSISTENT_GROUP_PROTOCOL;
     }
     if (!m && call->keyed.epoch >= 0) {
-        return unknown_member(g, s.instance);
+        /* A former coordinator may have admitted it without storing that, so another member with
+         * its group.instance.id proves nothing. */
+        return kafka_group_unknown(g, call->keyed.id, 0);
     }
     const bool keeps = keeps_generation(g, m, &s);
     m = m ? m : kafka_group_admit(x, g, call->keyed.id, &s);
@@ -135,7 +132,7 @@ static int hear(const struct kafka_context *x, const struct kafka_group *g,
 {
     struct kafka_group_member *m = kafka_group_member(g, call->keyed.id);
     if (!m) {
-        return unknown_member(g, instance);
+        return kafka_group_unknown(g, call->keyed.id, instance);
     }
     if (call->keyed.epoch != g->generation) {
         return KAFKA_ILLEGAL_GENERATION;

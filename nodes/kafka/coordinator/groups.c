@@ -25,6 +25,15 @@ struct kafka_group_member *kafka_group_instance(const struct kafka_group *g, uin
     return NULL;
 }
 
+int kafka_group_unknown(const struct kafka_group *g, int64_t id, uint64_t instance)
+{
+    bool replaced = kafka_group_instance(g, instance) != NULL;
+    for (uint32_t i = 0; id && i < g->count; i++) {
+        replaced = replaced || g->members[i].replaced_id == id;
+    }
+    return replaced ? KAFKA_FENCED_INSTANCE_ID : KAFKA_UNKNOWN_MEMBER_ID;
+}
+
 void kafka_group_refuse(const struct kafka_context *x, struct kafka_group_member *m, int error)
 {
     if (m->waiting.number) {
@@ -49,6 +58,7 @@ struct kafka_group_member *kafka_group_admit(const struct kafka_context *x, stru
     struct kafka_group_member *m = kafka_group_instance(g, subscription->instance);
     if (m) {
         dismiss(x, g, m, KAFKA_FENCED_INSTANCE_ID);
+        m->replaced_id = m->id;
     } else if (kafka_grow(x->env, &g->members, &g->capacity, g->count, sizeof *g->members)) {
         m = &g->members[g->count++];
         *m = (struct kafka_group_member){0};

@@ -25,6 +25,7 @@ struct kafka_group_member {
     int64_t id;
     struct kafka_subscription subscription;
     struct kafka_partitions assigned;
+    int64_t replaced_id; /* Of the member that had its group.instance.id before; 0: none. */
     uint64_t heard_ns;
     struct kafka_caller waiting; /* Classic: its JoinGroup or SyncGroup. */
     /* KIP-848: */
@@ -69,6 +70,8 @@ void kafka_groups_release(const struct kafka_context *x);
 /* By member id, and by group.instance.id; NULL if there is none. */
 struct kafka_group_member *kafka_group_member(const struct kafka_group *g, int64_t id);
 struct kafka_group_member *kafka_group_instance(const struct kafka_group *g, uint64_t instance);
+/* The error for a member id that the group does not have; `instance` may be 0. */
+int kafka_group_unknown(const struct kafka_group *g, int64_t id, uint64_t instance);
 /* Add a member, or let it replace the one with its group.instance.id. NULL without memory. */
 struct kafka_group_member *kafka_group_admit(const struct kafka_context *x, struct kafka_group *g,
                                              int64_t id,

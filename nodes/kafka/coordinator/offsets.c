@@ -71,7 +71,7 @@ static int check_member(const struct kafka_group *g, const struct kafka_keyed *m
 {
     const struct kafka_group_member *m = kafka_group_member(g, member->id);
     if (!m) {
-        return KAFKA_UNKNOWN_MEMBER_ID;
+        return kafka_group_unknown(g, member->id, 0);
     }
     if (member->epoch != (g->reconciles ? m->epoch : g->generation)) {
         return g->reconciles && !in_transaction ? KAFKA_STALE_MEMBER_EPOCH

@@ -1,0 +1,93 @@
+/* The assignors of consumer groups. */
+#include <criterion/criterion.h>
+
+#include "nodes/kafka/coordinator/assignor.h"
+
+#define MEMBERS 9
+
+static struct kafka_assignee members[MEMBERS];
+
+/* Each member reports its last assignment, and gets a new one. */
+static void rebalance(enum kafka_assignor assignor, uint32_t count, uint32_t partitions)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        members[i].id = i;
+        members[i].subscription.count = partitions;
+        members[i].subscription.owned = members[i].assigned;
+    }
+    kafka_run_assignor(assignor, members, count);
+}
+
+static void expect_balanced(uint32_t count, uint32_t partitions)
+{
+    struct kafka_partitions all = {{0}};
+    uint32_t sum = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const uint32_t load = kafka_partitions_count(members[i].assigned);
+        cr_assert_leq(load - partitions / count, 1, "%u partitions, %u members", partitions, count);
+        all = kafka_partitions_union(all, members[i].assigned);
+        sum += load;
+    }
+    cr_assert_eq(sum, partitions);
+    cr_assert_eq(kafka_partitions_count(all), partitions);
+}
+
+Test(assignors, range_gives_consecutive_partitions_and_round_robin_takes_turns)
+{
+    rebalance(KAFKA_RANGE, 2, 5);
+    cr_expect_eq(members[0].assigned.words[0], 0x07);
+    cr_expect_eq(members[1].assigned.words[0], 0x18);
+    rebalance(KAFKA_ROUND_ROBIN, 2, 5);
+    cr_expect_eq(members[0].assigned.words[0], 0x15);
+    cr_expect_eq(members[1].assigned.words[0], 0x0a);
+}
+
+Test(assignors, sticky_moves_partitions_only_to_a_new_member_and_from_one_that_left)
+{
+    for (uint32_t partitions = 1; partitions <= 70; partitions++) {
+        memset(members, 0, sizeof members);
+        for (uint32_t step = 1; step < 2 * MEMBERS; step++) {
+            const bool grows = step <= MEMBERS;
+            const uint32_t count = grows ? step : 2 * MEMBERS - step;
+            rebalance(KAFKA_STICKY, count, partitions);
+            expect_balanced(count, partitions);
+            for (uint32_t i = 0; i < count - grows; i++) {
+                const struct kafka_partitions old = members[i].subscription.owned,
+                                              now = members[i].assigned;
+                cr_assert_eq(kafka_partitions_count(grows ? kafka_partitions_minus(now, old)
+                                                          : kafka_partitions_minus(old, now)),
+                             0, "%u partitions, step %u", partitions, step);
+            }
+        }
+    }
+}
+
+Test(assignors, cooperative_hands_a_partition_over_in_two_rebalances)
+{
+    rebalance(KAFKA_COOPERATIVE_STICKY, 2, 6);
+    rebalance(KAFKA_COOPERATIVE_STICKY, 3, 6);
+    cr_expect_eq(kafka_partitions_count(members[0].assigned), 2);
+    cr_expect_eq(kafka_partitions_count(members[2].assigned), 0);
+    rebalance(KAFKA_COOPERATIVE_STICKY, 3, 6);
+    expect_balanced(3, 6);
+}
+
+Test(assignors, share_each_topic_among_its_own_subscribers)
+{
+    members[0].subscription.first = 4;
+    rebalance(KAFKA_RANGE, 3, 4);
+    expect_balanced(2, 4);
+    cr_expect_eq(members[2].id, 0);
+    cr_expect_eq(members[2].assigned.words[0], 0xf);
+}
+
+Test(assignors, are_named_as_in_kafka)
+{
+    cr_expect_eq(kafka_assignor_named(""), KAFKA_RANGE);
+    cr_expect_eq(
+        kafka_assignor_named("org.apache.kafka.clients.consumer.CooperativeStickyAssignor"),
+        KAFKA_COOPERATIVE_STICKY);
+    cr_expect_eq(kafka_assignor_named("RangeAssignor, CooperativeStickyAssignor"), KAFKA_RANGE);
+    cr_expect_eq(kafka_assignor_named("cooperative-sticky,range"), KAFKA_STICKY);
+    cr_expect_eq(kafka_assignor_named("range,fair"), KAFKA_ASSIGNORS);
+}
