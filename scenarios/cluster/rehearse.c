@@ -7,8 +7,6 @@
 #include "scenarios/cluster/stage.h"
 #include "scenarios/commands/runner.h"
 
-#define RATE_MAX 1000 /* Simulated records a second; above it each stands for several. */
-
 struct acked { /* A batch. */
     uint32_t partition;
     int32_t epoch;
@@ -153,9 +151,7 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
         }
         inspect(w, phase->destroyed);
         if (i + 1 == w->stage.phase_count || phase[1].step != phase->step) {
-            w->result.lost = rehearsal->rate > RATE_MAX
-                                 ? sim_muldiv64(w->result.lost, rehearsal->rate, RATE_MAX)
-                                 : w->result.lost;
+            w->result.lost = sim_muldiv64(w->result.lost, rehearsal->rate, w->stage.rate);
             rehearsal->step_done(rehearsal->context, &runbook->steps[phase->step], &w->result);
             begin_step(w, phase->end_ns);
         }
@@ -171,8 +167,7 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
     const struct sim_sink sink = {.context = &w, .observed = observed};
     const struct sim_plan *plan = &w.stage.scenario.plan;
     struct runner runner = {0};
-    bool good =
-        stage_init(&w.stage, runbook, c, rehearsal->rate < RATE_MAX ? rehearsal->rate : RATE_MAX);
+    bool good = stage_init(&w.stage, runbook, c, rehearsal->rate);
     if (good &&
         !(runner_init(&runner, plan) &&
           runner_begin(&runner, plan, c->scenario->plan.seed, &sink, &w.world) == RUNNER_UNTIL &&

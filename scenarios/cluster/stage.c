@@ -12,6 +12,7 @@
 
 #define CREATED_NS (12 * SIM_S) /* By then the topics exist. */
 #define REQUEST_NS (30 * SIM_S) /* The producers' request.timeout.ms. */
+#define RECORDS_MAX 150000      /* In a run: a few seconds of work. */
 #define SETTLE_NS (10 * SIM_S)
 
 struct builder {
@@ -214,11 +215,13 @@ bool stage_init(struct stage *stage, const struct runbook *runbook, struct clust
                         .session_ns = (uint64_t)kafka_value(controller, session) * SIM_MS,
                         .now_ns = STAGE_WARM_UP_NS};
     *stage = (struct stage){.origins = cluster_alloc(c->partition_count, sizeof *stage->origins)};
-    char *topics = merge_topics(&b, rate);
+    add_steps(&b, runbook);
+    const uint64_t affordable = RECORDS_MAX * SIM_S / b.now_ns + c->partition_count / 20 + 1;
+    stage->rate = rate < affordable ? rate : affordable;
+    char *topics = merge_topics(&b, stage->rate);
     add_servers(&b, topics);
     free(topics);
     restore_health(&b);
-    add_steps(&b, runbook);
     put(root, "duration", duration(b.now_ns + SIM_S));
     put(root, "topology",
         cJSON_Duplicate(cJSON_GetObjectItem(c->scenario->tree, "topology"), true));

@@ -18,6 +18,7 @@ struct stage {
     uint32_t *origins; /* By partition of the run: the same partition in the cluster's list. */
     struct stage_phase *phases;
     uint32_t phase_count;
+    uint64_t rate; /* Simulated records a second; fewer than asked for if they would be too many. */
 };
 
 /* `rate` is in records a second. False with c->problem set. Release the stage in either case. */

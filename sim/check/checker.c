@@ -21,6 +21,20 @@ struct sim_checker {
 
 /* ---- Events from the world --------------------------------------------------------------- */
 
+/* Checks also hear the other groups that the settings of their own group name. */
+static void find_named_groups(struct sim_checks *checks)
+{
+    struct sim_world *world = checks->world;
+    const struct sim_env *env = &world->nodes[checks->group.first_node];
+    checks->hears = sim_world_alloc(world, world->plan->group_count * sizeof *checks->hears);
+    for (uint32_t i = 0; checks->hears && i < env->kind->setting_count; i++) {
+        const int64_t group = env->plan->settings[i].low;
+        if (env->kind->settings[i].type == SIM_SETTING_GROUP && group >= 0) {
+            checks->hears[group] = group != checks->number;
+        }
+    }
+}
+
 bool sim_checkers_init(struct sim_checks *checks)
 {
     struct sim_world *world = checks->world;
@@ -38,6 +52,9 @@ bool sim_checkers_init(struct sim_checks *checks)
         c->state = sim_world_alloc(world, c->kind->state_bytes);
         c->figures = sim_world_alloc(world, c->kind->figure_count * sizeof *c->figures);
     }
+    if (kind->check_count > 0) {
+        find_named_groups(checks);
+    }
     return !world->out_of_memory;
 }
 
@@ -51,26 +68,13 @@ static void hear(struct sim_checks *checks, const struct sim_told *told)
     }
 }
 
-/* Does a setting of the group name the other? */
-static bool names(const struct sim_checks *checks, uint32_t other)
-{
-    const struct sim_env *env = &checks->world->nodes[checks->group.first_node];
-    for (uint32_t i = 0; i < env->kind->setting_count; i++) {
-        if (env->kind->settings[i].type == SIM_SETTING_GROUP &&
-            env->plan->settings[i].low == (int64_t)other) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void sim_checks_told(struct sim_checks *checks, const struct sim_told *told)
 {
     struct sim_world *world = checks->world;
     hear(checks, told);
     for (uint32_t g = 0; g < world->plan->group_count; g++) {
         struct sim_checks *others = &world->checks[g];
-        if (others != checks && others->own_count > 0 && names(others, checks->number)) {
+        if (others->hears && others->hears[checks->number]) {
             hear(others, told);
         }
     }
@@ -315,7 +319,7 @@ uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t no
 
 static bool is_near(const struct sim_checker *checker, uint32_t group)
 {
-    return group == checker->checks->number || names(checker->checks, group);
+    return group == checker->checks->number || checker->checks->hears[group];
 }
 
 struct sim_checker *sim_checker_find(const struct sim_checker *checker, const char *name,

@@ -199,6 +199,7 @@ struct sim_checks { /* Of one group. */
     struct sim_check_state states[SIM_CHECK_COUNT];
     struct sim_checker *own; /* Checks of the group's kind, in the order of its table. */
     uint32_t own_count;
+    bool *hears; /* By group: they get its tells, too. NULL without such checks. */
 };
 
 /* ---- check.c ------------------------------------------------------------------------------ */

@@ -46,6 +46,12 @@ struct kafka_around kafka_around(const struct kafka_broker *b, const struct sim_
 
 void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
 {
+    b->wakes_followers = true;
+    kafka_touch_watermark(b, env, partition);
+}
+
+void kafka_touch_watermark(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
+{
     struct kafka_slot *slot = kafka_slot(b, partition);
     if (slot && !slot->touched &&
         kafka_grow(env, &b->touched, &b->touched_capacity, b->touched_count, sizeof *b->touched)) {

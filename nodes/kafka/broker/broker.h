@@ -108,6 +108,7 @@ struct kafka_fetcher { /* Copies all partitions that one broker leads. */
 
 struct kafka_fetch_wait {
     uint32_t node;
+    bool of_follower;
     uint64_t deadline_ns;
     uint64_t partitions; /* A bit for each number, modulo 64. */
     uint32_t size_bytes;
@@ -159,6 +160,7 @@ struct kafka_broker {
     uint32_t *touched; /* Partitions whose log, watermark or role has changed in this event. */
     uint32_t touched_count;
     uint32_t touched_capacity;
+    bool wakes_followers; /* More than a watermark has changed. */
 
     uint32_t *changed; /* Partitions changed by the metadata being applied. */
     uint32_t changed_capacity;
@@ -196,6 +198,8 @@ static inline struct kafka_slot *kafka_slot(const struct kafka_broker *b, uint32
 }
 /* Check the requests that wait for this partition again at the end of the event. */
 void kafka_touch(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
+/* The same if only its high watermark has risen, which no follower waits for. */
+void kafka_touch_watermark(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
 /* kafka_send() to any broker, including this one. */
 void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
                        const struct kafka_out *out);

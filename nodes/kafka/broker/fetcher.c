@@ -141,8 +141,9 @@ void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t lead
     }
     const uint64_t now_ns = sim_monotonic_ns(env);
     uint64_t due_ns = SIM_NEVER;
+    const bool may_truncate = !kafka_has_rule(b->rules, KAFKA_RULE_DIVERGING_EPOCH);
     bool truncating = false;
-    for (uint32_t i = 0; i < f->count; i++) {
+    for (uint32_t i = 0; i < f->count && (may_truncate || due_ns > now_ns); i++) {
         const struct kafka_slot *slot = f->slots[i];
         if (follows(slot, leader)) {
             due_ns = slot->fetch_after_ns < due_ns ? slot->fetch_after_ns : due_ns;

@@ -37,7 +37,7 @@ static void check_part(struct kafka_broker *b, struct sim_env *env, const struct
                                       .any_replica = by_rack};
     const struct kafka_fetched fetched = kafka_fetch_check(r, &reader->around, &fetch);
     if (r->log.hw > hw) {
-        kafka_touch(b, env, part->partition);
+        kafka_touch_watermark(b, env, part->partition);
     }
     b->proposes = b->proposes || r->pending != pending;
     answer->error = fetched.error;
@@ -100,11 +100,22 @@ static bool put_batches(struct kafka_broker *b, struct sim_env *env, struct read
     return out->size > before.size;
 }
 
+/* A shortcut for most partitions of a fetch that has waited: its checks have passed, and nothing
+ * has changed since. */
+static bool is_unchanged(const struct kafka_replica *r, const struct kafka_fetch_part *part)
+{
+    return r->role == KAFKA_LEADER && part->leader_epoch == r->leader_epoch &&
+           part->offset == r->log.leo && part->hw == r->log.hw;
+}
+
 /* Add the news of a partition to the answer. True if the answer should be sent at once. */
 static bool read_part(struct kafka_broker *b, struct sim_env *env, struct reader *reader,
                       const struct kafka_fetch_part *part)
 {
     const struct kafka_slot *slot = kafka_slot(b, part->partition);
+    if (reader->waited && !reader->header.rack && slot && is_unchanged(&slot->replica, part)) {
+        return false;
+    }
     struct kafka_fetched_part answer = {.partition = part->partition,
                                         .error = KAFKA_NOT_LEADER_OR_FOLLOWER,
                                         .offset = part->offset,
@@ -179,6 +190,7 @@ void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_e
         return;
     }
     struct kafka_fetch_wait wait = {.node = event->from,
+                                    .of_follower = header.replica >= 0,
                                     .deadline_ns = sim_monotonic_ns(env) + header.wait_ms * SIM_MS,
                                     .size_bytes = event->size_bytes};
     wait.partitions = try_answer(b, env, event->from, request, false, header.wait_ms == 0);
@@ -199,7 +211,9 @@ static void settle(struct kafka_broker *b, struct sim_env *env, uint64_t touched
     for (uint32_t i = 0; i < b->fetch_wait_count; i++) {
         const struct kafka_fetch_wait wait = b->fetch_waits[i];
         const bool late = now_ns >= wait.deadline_ns;
-        if ((late || (wait.partitions & touched)) &&
+        const bool concerned =
+            (wait.partitions & touched) && (b->wakes_followers || !wait.of_follower);
+        if ((late || concerned) &&
             !try_answer(b, env, wait.node, kafka_in(wait.request, wait.size_bytes), true, late)) {
             sim_release(env, wait.request);
         } else {
@@ -217,6 +231,7 @@ void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env)
         touched |= UINT64_C(1) << b->touched[i] % 64;
     }
     settle(b, env, touched);
+    b->wakes_followers = false;
 }
 
 void kafka_expire_fetches(struct kafka_broker *b, struct sim_env *env)

@@ -49,32 +49,34 @@ bool kafka_take_fetch_part(struct kafka_in *in, struct kafka_fetch_part *part)
 
 void kafka_put_fetched_part(struct kafka_out *out, const struct kafka_fetched_part *part)
 {
-    kafka_put32(out, (int32_t)part->partition);
-    kafka_put32(out, part->error);
-    kafka_put64(out, part->offset);
-    kafka_put32(out, part->read_replica);
-    kafka_put64(out, part->hw);
-    kafka_put64(out, part->start);
-    kafka_put32(out, part->diverging.epoch);
-    kafka_put64(out, part->diverging.end);
-    kafka_put32(out, 0);
+    uint8_t *at = kafka_put_space(out, KAFKA_FETCHED_PART_BYTES);
+    if (at) {
+        sim_put32(at, part->partition);
+        sim_put32(at + 4, (uint32_t)part->error);
+        sim_put64(at + 8, (uint64_t)part->offset);
+        sim_put32(at + 16, (uint32_t)part->read_replica);
+        sim_put64(at + 20, (uint64_t)part->hw);
+        sim_put64(at + 28, (uint64_t)part->start);
+        sim_put32(at + 36, (uint32_t)part->diverging.epoch);
+        sim_put64(at + 40, (uint64_t)part->diverging.end);
+        sim_put32(at + 48, 0);
+    }
 }
 
 bool kafka_take_fetched_part(struct kafka_in *in, struct kafka_fetched_part *part)
 {
-    if (kafka_left(in) == 0) {
-        return false;
+    const uint8_t *at = kafka_left(in) > 0 ? kafka_take_bytes(in, KAFKA_FETCHED_PART_BYTES) : NULL;
+    const uint8_t *batches = at ? kafka_take_bytes(in, sim_get32(at + 48)) : NULL;
+    if (batches) {
+        *part = (struct kafka_fetched_part){
+            .partition = sim_get32(at),
+            .error = (int32_t)sim_get32(at + 4),
+            .offset = (int64_t)sim_get64(at + 8),
+            .read_replica = (int32_t)sim_get32(at + 16),
+            .hw = (int64_t)sim_get64(at + 20),
+            .start = (int64_t)sim_get64(at + 28),
+            .diverging = {(int32_t)sim_get32(at + 36), (int64_t)sim_get64(at + 40)},
+            .batches = {.at = batches, .end = in->at}};
     }
-    part->partition = (uint32_t)kafka_take32(in);
-    part->error = kafka_take32(in);
-    part->offset = kafka_take64(in);
-    part->read_replica = kafka_take32(in);
-    part->hw = kafka_take64(in);
-    part->start = kafka_take64(in);
-    part->diverging.epoch = kafka_take32(in);
-    part->diverging.end = kafka_take64(in);
-    const uint32_t size_bytes = (uint32_t)kafka_take32(in);
-    const uint8_t *bytes = kafka_take_bytes(in, size_bytes);
-    part->batches = kafka_in(bytes, bytes ? size_bytes : 0);
-    return !in->bad;
+    return batches != NULL;
 }
