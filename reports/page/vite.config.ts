@@ -5,7 +5,7 @@ export default defineConfig({
   plugins: [singleFile('src/index.html')],
   build: {
     target: 'es2022',
-    cssCodeSplit: false,
+
     reportCompressedSize: false,
     rollupOptions: { input: 'src/main.tsx', output: { format: 'iife' } },
   },

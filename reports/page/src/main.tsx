@@ -12,6 +12,8 @@ import './styles/print.css';
 followScreen();
 start().catch(report);
 // A canvas does not redraw its text when a font arrives.
-Promise.allSettled([...document.fonts].map((font) => font.load())).then(() =>
-  render(<App />, document.getElementById('page') as HTMLElement),
-);
+Promise.allSettled([...document.fonts].map((font) => font.load())).then(() => {
+  const root = document.getElementById('page') as HTMLElement;
+  root.replaceChildren();
+  render(<App />, root);
+});

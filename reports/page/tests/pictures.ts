@@ -5,8 +5,9 @@ import { PHONE, type Reader, test } from './reader';
 const VIEWS: Record<string, (reader: Reader) => Promise<void>> = {
   catalogue: (reader) => reader.open(''),
   incident: (reader) => reader.open(`run=${INCIDENT}&run2=${TWIN}`),
-  election: (reader) => reader.open(`run=${INCIDENT}&view=42200~43400&t=42780`),
-  library: (reader) => reader.open('run=libraft/over_ack'),
+  election: (reader) => reader.open(`run=${INCIDENT}&step=2`),
+  library: (reader) =>
+    reader.open('', written('library.html', 'report', fileOf('libraft/over_ack'), '--inevitable')),
   kafka: (reader) => reader.open(`run=${KAFKA}`),
   kafka_overview: (reader) => reader.open(`run=${KAFKA}&form=overview`),
   lesson_question: (reader) => reader.open(`run=${LESSON}&step=1`),
@@ -45,7 +46,7 @@ for (const [name, show] of Object.entries(VIEWS)) {
   test(name, async ({ reader, page }) => {
     await show(reader);
     await page.screenshot({ path: scratch(`${name}.png`) });
-    await page.screenshot({ path: scratch(`${name}_whole.png`), fullPage: true });
+
     await page.setViewportSize(PHONE);
     await reader.settled();
     await page.screenshot({ path: scratch(`${name}_phone.png`) });

@@ -1,7 +1,7 @@
 // A Vite plug-in that packs script, styles and fonts into one HTML file.
 //
-// The script is stored gzipped, which halves its share of the file. The content security policy
-// allows only this script, by its hash, and forbids every network request.
+// The script, which includes the styles, is stored gzipped at half its size. The content security
+// policy allows only this script, by its hash, and forbids every network request.
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
@@ -16,7 +16,7 @@ function selfExtracting(code: string): string {
   const script = document.createElement("script");
   script.text = await new Response(stream).text();
   document.body.append(script);
-})().catch(() => document.body.append("This file is damaged, or this browser is too old for it."))`;
+})()`;
 }
 
 function policy(scripts: string[]): string {
@@ -39,16 +39,16 @@ export function singleFile(templatePath: string): Plugin {
     enforce: 'post',
     async generateBundle(_, bundle) {
       let code = '';
-      let css = await fontFaces();
+
       for (const [name, file] of Object.entries(bundle)) {
         if (file.type === 'chunk') code += file.code;
-        else if (name.endsWith('.css')) css += file.source;
+
         delete bundle[name];
       }
       const loader = selfExtracting(code);
       const parts: Record<string, string> = {
         policy: `<meta http-equiv="Content-Security-Policy" content="${policy([loader, code])}">`,
-        style: `<style>${css}</style>`,
+        style: `<style>${await fontFaces()}</style>`,
         script: `<script>${loader}</script>`,
       };
       const template = await readFile(templatePath, 'utf8');

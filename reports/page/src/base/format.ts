@@ -27,14 +27,24 @@ export const dollars = (nanoDollars: number) =>
 /** A share below 1 never reads "100 %". */
 export function percent(share: number): string {
   const nearlyAll = share > 0.999 && share < 1;
-  return withUnit(nearlyAll ? String(Math.floor(share * 1e5) / 1e3) : number(share * 100), '%');
+  return withUnit(
+    nearlyAll
+      ? String(Math.floor(share * 1e5) / 1e3)
+      : number(Number((share * 100).toPrecision(share < 0.1 ? 2 : 3))),
+    '%',
+  );
 }
 
 /** A moment, with enough digits to distinguish it from one that is `resolutionNs` away. */
 export function instant(ns: number, resolutionNs = ns < SECOND ? MS / 10 : MS): string {
   const unitNs = ns >= SECOND || resolutionNs >= SECOND / 2 ? SECOND : MS;
   const digits = clamp(Math.ceil(Math.log10(unitNs / resolutionNs) - 1e-9), 0, 9);
-  return withUnit((ns / unitNs).toFixed(digits), unitNs === MS ? 'ms' : 's');
+  // The digits are cut off, not rounded, as on the command line.
+  const stepNs = unitNs / 10 ** digits;
+  return withUnit(
+    (Math.floor(ns / stepNs) / 10 ** digits).toFixed(digits),
+    unitNs === MS ? 'ms' : 's',
+  );
 }
 
 export const offset = (ns: number) => (ns < 0 ? '−' : '+') + duration(Math.abs(Math.round(ns)));
@@ -54,7 +64,9 @@ export function list(items: string[], countMax = 4): string {
 export const spaced = (name: string) => name.replaceAll('_', ' ');
 
 export const shorten = (text: string, lengthMax: number) =>
-  text.length > lengthMax ? `${text.slice(0, Math.max(1, lengthMax - 1))}…` : text;
+  text.length > lengthMax
+    ? `${text.slice(0, Math.max(1, lengthMax - 1)).replace(/(?<=.{20}) \S{0,15}$/, '')}…`
+    : text;
 
 /** Adds the capital and the full stop. A leading name such as n1 keeps its case. */
 export const sentence = (text: string) =>

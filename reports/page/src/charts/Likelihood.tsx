@@ -30,7 +30,7 @@ function jumpsOf({ points }: Inevitable) {
 const plotOf = ({ points }: Inevitable, run: Run): Plot => ({
   title: 'Futures that end in the violation, with the 95 % interval',
   xs: points.map((point) => point.timeNs),
-  domain: [0, run.endNs],
+  domain: [0, 1.02 * (run.violation?.timeNs || run.endNs)],
   series: [{ label: '', ys: points.map((point) => point.share) }],
   band: [points.map((point) => point.low), points.map((point) => point.high)],
   yMax: 1,

@@ -20,7 +20,7 @@ import { Story } from './Story';
 import type { Point, Surface } from './surface/surface';
 
 /** The pixels of the first screen that header, headline and scrubber use. */
-const SURROUNDINGS = { desktop: 300, phone: 370 };
+const SURROUNDINGS = { desktop: 300, phone: 400 };
 
 function Caption({ run, name }: { run: Run; name: string }) {
   if (concealed.value)
@@ -35,9 +35,9 @@ function Caption({ run, name }: { run: Run; name: string }) {
       {captionFigures(runs.value).map((figure) => {
         const value = valueIn(run, figure);
         return (
-          <span key={figure.label}>
+          <span key={figure.label} title={figure.clause(value)}>
             <b class={figure.bad && value > 0 ? 'bad' : ''}>{figure.format(value)}</b>{' '}
-            {figure.label}
+            {(value === 1 && figure.singular) || figure.label}
           </span>
         );
       })}

@@ -10,6 +10,7 @@ import { curtainNs, goTo, scope, timeNs, view } from '../state/view';
 import { Canvas } from './Canvas';
 import { RIGHT_MARGIN } from './layout/frame';
 import { type Scale, trueScale } from './layout/scale';
+import { faultsOf } from './marks/moments';
 import { circle, type Paint, type Surface } from './surface/surface';
 
 const HEIGHT = 26;
@@ -23,7 +24,7 @@ function drawRun(surface: Surface, run: RunData, scale: Scale, top: number, heig
       paint,
     );
   }
-  for (const fault of run.faults) draw(fault, height, { fill: 'fault' });
+  for (const fault of faultsOf(run)) draw(fault, height, { fill: 'fault' });
   for (const span of run.roles) {
     if (span.role === 'leader' && span.scope === scope.value) draw(span, 4, { fill: 'leader' });
   }

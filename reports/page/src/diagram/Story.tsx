@@ -10,7 +10,7 @@ import { showStory } from '../state/view';
 import { causesOf, STORY_LINE } from './layout/story';
 import type { Scene } from './marks/scene';
 
-const MINIATURE_COLUMNS = 7;
+const MINIATURE_COLUMNS = 10;
 
 /** For each moment its logs, unless they look as they did at the moment before. */
 function changedLogs(run: Run, moments: Moment[], scope: string): (LogTable | undefined)[] {
@@ -19,9 +19,16 @@ function changedLogs(run: Run, moments: Moment[], scope: string): (LogTable | un
       ? logTables(run, moment, scope, MINIATURE_COLUMNS).at(0)
       : undefined,
   );
-  return tables.map((table, i) =>
-    JSON.stringify(table) === JSON.stringify(tables[i - 1]) ? undefined : table,
+  const looks = tables.map((table) =>
+    table?.rows
+      .map(({ log, cells }) => [
+        log.commit,
+        log.last,
+        cells.map((cell) => [cell?.term, cell?.diverges]),
+      ])
+      .join(),
   );
+  return tables.map((table, i) => (looks[i] === looks[i - 1] ? undefined : table));
 }
 
 export function Story({ scene, run }: { scene: Scene; run: Run }) {

@@ -6,6 +6,12 @@ import { causesOf } from '../diagram/layout/story';
 import type { Cause, Run } from '../engine/types';
 import { goTo, selectMessage, timeNs } from '../state/view';
 
+/** The cause before or after the selected time. */
+export const adjacentCause = (run: Run, direction: 1 | -1) =>
+  causesOf(run)
+    .filter((cause) => direction * (cause.timeNs - timeNs.value) > 0)
+    .at(direction > 0 ? 0 : -1);
+
 export function followCause(run: Run, cause: Cause) {
   batch(() => {
     goTo(cause.timeNs);
@@ -40,5 +46,30 @@ export function Causes({ run }: { run: Run }) {
         </li>
       ))}
     </ol>
+  );
+}
+
+/** On a phone the list lies below the screen, so this strip steps through the causes. */
+export function CauseStrip({ run }: { run: Run }) {
+  const [previous, next] = ([-1, 1] as const).map((direction) => adjacentCause(run, direction));
+  const causes = causesOf(run).filter((cause) => cause.timeNs === timeNs.value);
+  return (
+    <div class="cause-strip">
+      <Button
+        class="symbol"
+        aria-label="Previous cause"
+        onClick={() => previous && goTo(previous.timeNs)}
+      >
+        ‹
+      </Button>
+      <p>
+        {causes.length
+          ? causes.map((cause) => <CauseText key={cause} cause={cause} />)
+          : 'Step through the causes.'}
+      </p>
+      <Button class="symbol" aria-label="Next cause" onClick={() => next && goTo(next.timeNs)}>
+        ›
+      </Button>
+    </div>
   );
 }

@@ -1,12 +1,12 @@
 // The state at the selected time: logs, each node's facts, and the messages in flight.
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { range } from '../base/collections';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Button } from '../base/controls';
-import { instant, offset, spaced } from '../base/format';
+import { instant } from '../base/format';
 import { messageOf, useWidth } from '../base/hooks';
 import type { Moment, Run } from '../engine/types';
-import { clocks, scope, selection, selectMessage, timeNs } from '../state/view';
-import { messageTitle, namesOf } from '../words/descriptions';
+import { scope, selection, selectMessage, timeNs } from '../state/view';
+import { messageTitle } from '../words/descriptions';
+import { Facts } from './Facts';
 import { Logs } from './Logs';
 import { logTables } from './log-table';
 import { ShortList } from './ShortList';
@@ -21,7 +21,7 @@ function useMoment(run: Run, wantedNs: number) {
   }>({});
   const asking = useRef(false);
   const current = answer.run === run && answer.atNs === wantedNs;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (current || asking.current) return;
     asking.current = true;
     run
@@ -41,31 +41,11 @@ function useMoment(run: Run, wantedNs: number) {
 interface Props {
   run: Run;
   moment: Moment;
+  width: number;
 }
 
-function NodeFacts({ run, moment, node }: Props & { node: number }) {
-  const { up, paused, facts, unreachable, wallNs } = moment.nodes[node];
-  const servers = unreachable.filter((peer) => !run.nodes[peer].client);
-  const trouble = [
-    !up && 'down',
-    paused && 'paused',
-    servers.length > 0 && `cannot reach ${namesOf(run, servers)}`,
-  ];
-  const words = up ? facts.map(({ name, value }) => `${spaced(name)}\u00a0${value}`) : [];
-  if (clocks.value) words.unshift(`clock ${instant(wallNs)} (${offset(wallNs - moment.timeNs)})`);
-  return (
-    <>
-      <b>{run.nodes[node].name}</b> <span class="bad">{trouble.filter(Boolean).join(', ')}</span>{' '}
-      {words.join(' · ')}
-    </>
-  );
-}
-
-function State({ run, moment, width }: Props & { width: number }) {
+function State({ run, moment, width }: Props) {
   const tables = logTables(run, moment, scope.value, Math.max(2, Math.floor((width - 124) / 54)));
-  const nodes = range(run.nodes.length).filter(
-    (node) => !run.nodes[node].client || moment.nodes[node].facts.length,
-  );
   const chosen = selection.value?.run === run ? selection.value.message : -1;
   return (
     <>
@@ -81,9 +61,7 @@ function State({ run, moment, width }: Props & { width: number }) {
           )}
         </ul>
       )}
-      <ShortList label="Facts" items={nodes} countMax={7}>
-        {(node) => <NodeFacts run={run} moment={moment} node={node} />}
-      </ShortList>
+      <Facts run={run} moment={moment} />
       <ShortList label="Messages in flight" items={[...moment.inFlight].reverse()} countMax={4}>
         {(message) => (
           <Button

@@ -2,6 +2,7 @@ import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { sum } from '../base/collections';
 import { Button } from '../base/controls';
+import { shorten } from '../base/format';
 import { headline } from '../state/runs';
 import { phone } from '../state/screen';
 import { emphasis, type Sentence } from '../words/headline';
@@ -36,7 +37,7 @@ function Reason({ text }: { text: string }) {
   if (whole || text.length <= lengthMax) return text;
   return (
     <>
-      {text.slice(0, lengthMax - 10).replace(/ \S*$/, '')}…{' '}
+      {shorten(text, lengthMax - 10)}{' '}
       <Button class="link" onClick={() => setWhole(true)}>
         more
       </Button>

@@ -10,6 +10,7 @@ import { Diagram } from '../diagram/Diagram';
 import { Scrubber } from '../diagram/Scrubber';
 import type { Run } from '../engine/types';
 import { goToStep, Lesson, Worksheet } from '../lesson/Lesson';
+import { CauseStrip } from '../panels/Causes';
 import { History } from '../panels/History';
 import { Inspector } from '../panels/Inspector';
 import { LISTINGS, rowAt } from '../panels/listing';
@@ -17,7 +18,8 @@ import { Measures, Verdicts } from '../panels/Results';
 import { embedded, lessonStep } from '../state/place';
 import { playing } from '../state/playback';
 import { headline, runs } from '../state/runs';
-import { concealed, focus, focusedRun, selection, timeNs } from '../state/view';
+import { phone } from '../state/screen';
+import { concealed, focus, focusedRun, selection, story, timeNs } from '../state/view';
 import { Sweep } from '../study/Sweep';
 import { Editor } from '../whatif/Editor';
 import { MessageActions } from '../whatif/MessageActions';
@@ -42,6 +44,7 @@ function Dock({ run }: { run: Run }) {
   return (
     <div class="dock">
       {selection.value && !concealed.value && <MessageActions {...selection.value} />}
+      {phone.value && story.value && run.violation && !selection.value && <CauseStrip run={run} />}
       <Scrubber />
       <Controls run={run} />
     </div>

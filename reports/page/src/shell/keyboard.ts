@@ -1,7 +1,7 @@
 // The keyboard's shortcuts. The same table gives the list in the page.
 import { lengthNs } from '../base/span';
-import { causesOf } from '../diagram/layout/story';
-import { followCause } from '../panels/Causes';
+
+import { adjacentCause, followCause } from '../panels/Causes';
 import { togglePlay } from '../state/playback';
 import {
   concealed,
@@ -16,10 +16,7 @@ import {
 } from '../state/view';
 
 function stepCause(direction: 1 | -1) {
-  const ahead = causesOf(focusedRun.value).filter(
-    (cause) => direction * (cause.timeNs - timeNs.value) > 0,
-  );
-  const cause = ahead.at(direction > 0 ? 0 : -1);
+  const cause = adjacentCause(focusedRun.value, direction);
   if (cause && !concealed.value) followCause(focusedRun.value, cause);
 }
 

@@ -1,7 +1,7 @@
 // A sweep or a lab: cells with intervals, distributions, and verdicts over seeds.
 import { useMemo, useState } from 'preact/hooks';
 import { Button, Select } from '../base/controls';
-import { count, number } from '../base/format';
+import { count, number, sentence } from '../base/format';
 import { Chart } from '../charts/Chart';
 import type { Cell, RunSpec, Study } from '../engine/types';
 import { withSets } from '../link/link';
@@ -146,7 +146,7 @@ function outcome(cells: Cell[]) {
     const { label, format } = measureWords(measure);
     const means = measuring(cells, measure).map((cell) => meanOf(cell, measure).value);
     return {
-      text: `Over ${count(cells.length, 'configuration')}, the mean ${label} ranges from ${format(Math.min(...means))} to ${format(Math.max(...means))}.`,
+      text: `Depending on the settings, the mean ${label} ranges from ${format(Math.min(...means))} to ${format(Math.max(...means))}.`,
       bad: false,
     };
   }
@@ -167,7 +167,7 @@ export function StudyReport({ study }: { study: Study }) {
     <article>
       <Sentences sentences={[outcome(cells)]} />
       <p class="reason">
-        <b>{study.title}</b> {study.why}
+        <b>{sentence(study.title)}</b> {study.why}
       </p>
       {study.notices.map((notice) => (
         <p key={notice} class="notice">

@@ -65,7 +65,7 @@ export function WhatIf({ run }: { run: Run }) {
       )}
       {run.live ? (
         <>
-          <p>Select a message to drop, delay or duplicate it.</p>
+          <p>Select a message to change its fate.</p>
           <FaultActions run={run} />
           <Settings run={run} />
         </>

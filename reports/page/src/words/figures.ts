@@ -9,6 +9,8 @@ export interface Figure {
   value(measures: Measures): number | undefined;
   format(value: number): string;
   label: string;
+  /** The label for the value 1, if it differs. */
+  singular?: string;
   clause(value: number): string;
   /** Any value above 0 is a failure. */
   bad?: boolean;
@@ -28,7 +30,8 @@ export const FIGURES: Figure[] = [
   {
     value: (m) => m.stale_reads,
     format: number,
-    label: 'stale',
+    label: 'stale reads',
+    singular: 'stale read',
     clause: (n) => `${were(n, 'read')} stale`,
     bad: true,
   },
@@ -36,7 +39,7 @@ export const FIGURES: Figure[] = [
     // A compare-and-set that finds another value has been served.
     value: (m) => (m.operations_failed - m.cas_mismatches + m.operations_info) / m.operations,
     format: percent,
-    label: 'failed or in doubt',
+    label: 'unsuccessful',
     clause: (share) =>
       `${share ? `${percent(share)} of requests` : 'no request'} failed or timed out`,
     bad: true,
@@ -44,13 +47,14 @@ export const FIGURES: Figure[] = [
   {
     value: (m) => m.write_outage_max_ns,
     format: duration,
-    label: 'longest write outage',
+    label: 'write outage',
     clause: (ns) => (ns ? `writes stalled for up to ${duration(ns)}` : 'writes never stalled'),
   },
   {
     value: (m) => m.leader_changes,
     format: number,
-    label: 'elections won',
+    label: 'leaders',
+    singular: 'leader',
     clause: (n) => `${were(n, 'leader')} elected`,
   },
   {

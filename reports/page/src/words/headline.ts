@@ -32,7 +32,9 @@ function outcome(run: RunData): string {
     return `This run is unfinished: it ends at ${instant(run.endNs)}.`;
   const held = run.result.checks.filter((check) => check.verdict === 'holds');
   const fallback = `${held.length} of ${count(run.result.checks.length, 'check')} held`;
-  return sentence(answerOf(run) ?? (run.violation?.detail || run.headline[0] || fallback));
+  return sentence(
+    answerOf(run) ?? (run.violation?.detail || run.headline[0]?.split(';')[0] || fallback),
+  );
 }
 
 function verdictContrast({ violation: a }: RunData, { violation: b }: RunData): string | null {
@@ -72,10 +74,14 @@ function contrast(a: RunData, b: RunData, premise: string): Sentence[] {
   if (b.violation) return one('the violation still occurs at the same time', true);
   const figure = differingFigure(a, b);
   if (!figure) return one('the outcome is the same', false);
-  const values = [valueIn(a, figure), valueIn(b, figure)];
+  const [before, after] = [valueIn(a, figure), valueIn(b, figure)];
+  const change =
+    before && after
+      ? `that ${after < before ? 'falls' : 'rises'} to ${figure.format(after)}`
+      : figure.clause(after);
   return both(
-    values.map(figure.clause),
-    values.map((value) => value > 0 && figure.bad === true),
+    [figure.clause(before), change],
+    [before > after, after > before].map((more) => more && figure.bad === true),
   );
 }
 
@@ -103,6 +109,7 @@ const NUMBER = '(?<![\\w.-])\\$?\\d+(?:[.,]\\d+)*';
 
 /** What to colour in a sentence, in order of preference. */
 const EMPHASES = [
+  '(?<=(?:falls|rises) to ).*(?=\\.$)',
   `${NUMBER} of ${NUMBER}(?: acknowledged)?(?: [a-z]+s\\b)?`,
   `(?<!at |from |to )${NUMBER}\\s(?:%|(?:[nµum]?s|min)\\b)(?: later| earlier| of requests)?`,
   `(?<!term |entry |index |key |offset |partition |at )${NUMBER}(?: acknowledged| stale)? [a-z]{3,}s\\b`,

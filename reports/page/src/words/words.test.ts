@@ -34,7 +34,7 @@ test('a comparison names the verdict before any figure', () => {
 test('a comparison prefers a large difference to a small one', () => {
   const a = sampleRun({}, { write_outage_max_ns: 100, leader_changes: 107 });
   const b = sampleRun({ spec }, { write_outage_max_ns: 101, leader_changes: 1 });
-  expect(headline(a, b)).toBe('107 leaders were elected. With pre_vote on, 1 leader was elected.');
+  expect(headline(a, b)).toBe('107 leaders were elected. With pre_vote on, that falls to 1.');
 });
 
 test('an unfinished run claims no outcome', () => {

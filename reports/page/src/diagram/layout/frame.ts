@@ -48,7 +48,7 @@ export const NAME_LENGTH_MAX = 16;
 export const ZONE_LENGTH_MAX = 10;
 export const RIGHT_MARGIN = 8;
 /** What a story's step needs beside its text: the time and the logs in miniature. */
-const STEP_MARGINS = 200;
+const STEP_MARGINS = 190;
 const ZONE_GAP = 0.2;
 const LABEL_ROW = 20;
 const CAPTION_ROW = 26;
@@ -134,7 +134,7 @@ function upright(stage: Stage, width: number, steps: StoryStep[]): Frame[] {
 export function layOut(stage: Stage): Frame[] {
   if (stage.phone) return upright(stage, stage.width, []);
   if (!stage.momentsNs || stage.runs.length > 1) return stacked(stage);
-  const width = Math.round(stage.width * 0.44);
+  const width = Math.round(stage.width * 0.42);
   return upright(
     stage,
     width,

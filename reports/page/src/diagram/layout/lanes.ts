@@ -50,7 +50,8 @@ function separateNodes(run: RunData, folds: Folds, laneCountMax: number): number
   const kept = members.map((nodes) => nodes.filter((node) => notable(run).includes(node)));
   const saving = (group: number) => separate[group].length - kept[group].length;
   for (const group of range(members.length).sort((a, b) => saving(b) - saving(a))) {
-    if (choice(group) === undefined && laneCount() > laneCountMax) separate[group] = kept[group];
+    if (choice(group) === undefined && saving(group) > 1 && laneCount() > laneCountMax)
+      separate[group] = kept[group];
   }
   return separate;
 }

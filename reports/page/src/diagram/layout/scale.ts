@@ -21,6 +21,9 @@ export interface Room {
   size: number;
 }
 
+/** Pixels before a story's first step. */
+const LEAD_IN = 14;
+
 function interpolate(from: number[], to: number[], value: number): number {
   const i = clamp(lowerBound(from, value), 1, from.length - 1);
   return to[i - 1] + ((value - from[i - 1]) * (to[i] - to[i - 1])) / (from[i] - from[i - 1]);
@@ -65,6 +68,7 @@ export function evenScale(
   const weights = times.slice(1).map((timeNs, i) => Math.cbrt((timeNs - times[i]) / MS + 0.4) + 1);
   const spare = Math.max(times.length, end - start - sum(rooms.map((room) => room.size)));
   const sizes = weights.map((weight) => (weight * spare) / sum(weights));
+  if (rooms.length) sizes[0] += LEAD_IN;
   rooms.forEach((room, r) => {
     const first = times.indexOf(room.timeNs);
     const last = times.indexOf(rooms[r + 1]?.timeNs ?? view.untilNs);

@@ -7,7 +7,7 @@ import type { Room } from './scale';
 
 export const STORY_LINE = 17;
 export const STORY_TYPE = 13;
-const STEP_GAP = 11;
+const STEP_GAP = 13;
 
 export const causesOf = (run: RunData): Cause[] => run.violation?.causes ?? [];
 

@@ -14,11 +14,18 @@ export interface Arrow {
   causal: boolean;
 }
 
-/** Messages per pixel of the time axis up to which those of each rank are drawn. */
-const DENSITY_MAX = { essential: 3, keepAlive: 1.2, crowd: 0.12 };
+/** Messages of one type are drawn up to so many for each pixel of the time axis. */
+const DENSITY_MAX = 0.4;
+/** The same for keep-alives, and for the messages of a folded group of clients. */
+const BACKGROUND_DENSITY_MAX = 0.15;
+/** Above this number in view, only a search or a filter brings up messages. */
+const UNFILTERED_MAX = 30_000;
 
 const arrives = (messages: Messages, i: number) =>
   messages.outcome[i] === MessageOutcome.delivered && !(messages.flags[i] & MessageFlag.held);
+
+const outlivesRun = (messages: Messages, i: number) =>
+  messages.outcome[i] === MessageOutcome.inFlight && !(messages.flags[i] & MessageFlag.held);
 
 const lineEndNs = (messages: Messages, i: number) =>
   arrives(messages, i) ? messages.endNs[i] : messages.sentNs[i];
@@ -33,26 +40,34 @@ const reachNs = memoize((messages: Messages) => {
   return reach;
 });
 
-/** The messages in view that pass the reader's filters, by rank; null if there are too many. */
-function ranked(scene: Scene, countMax: number) {
-  const { messages } = scene.run;
+/** The messages in view that pass the filters. A frequent type is omitted, so rare ones stand out. */
+function choose(scene: Scene): { chosen: number[]; omitted: boolean } {
+  const { run, scale, laneOf, query, hiddenClasses } = scene;
+  const { messages } = run;
   const { fromNs, untilNs } = visible(scene);
-  const matches = messageMatcher(scene.run, scene.query);
-  const ranks = { essential: [] as number[], keepAlive: [] as number[], crowd: [] as number[] };
+  const first = lowerBound(reachNs(messages), fromNs);
   const end = lowerBound(messages.sentNs, untilNs);
-  for (let i = lowerBound(reachNs(messages), fromNs); i < end; i++) {
-    const from = scene.laneOf[messages.from[i]];
-    const to = scene.laneOf[messages.to[i]];
+  if (end - first > UNFILTERED_MAX && !query && !hiddenClasses.length)
+    return { chosen: [], omitted: true };
+
+  const matches = messageMatcher(run, query);
+  const length = (scale.end - scale.start) * (query ? 4 : 1);
+  const byType: (number[] | null)[] = [];
+  for (let i = first; i < end; i++) {
+    const from = laneOf[messages.from[i]];
+    const to = laneOf[messages.to[i]];
     const kind = messages.class[i];
-    if (from === to || lineEndNs(messages, i) < fromNs) continue;
-    if (scene.hiddenClasses.includes(kind) || !matches(i)) continue;
-    if (messages.outcome[i] === MessageOutcome.inFlight) continue;
-    if (kind === MessageClass.client && from.nodes.length + to.nodes.length > 2)
-      ranks.crowd.push(i);
-    else if (kind === MessageClass.keepAlive) ranks.keepAlive.push(i);
-    else if (ranks.essential.push(i) > countMax) return null;
+    const background =
+      kind === MessageClass.keepAlive ||
+      (kind === MessageClass.client && from.nodes.length + to.nodes.length > 2);
+    const type = 2 * messages.name[i] + Number(background);
+    if (byType[type] === null || from === to || lineEndNs(messages, i) < fromNs) continue;
+    if (hiddenClasses.includes(kind) || !matches(i) || outlivesRun(messages, i)) continue;
+    byType[type] ??= [];
+    if (byType[type].push(i) > length * (background ? BACKGROUND_DENSITY_MAX : DENSITY_MAX))
+      byType[type] = null;
   }
-  return ranks;
+  return { chosen: byType.flatMap((rows) => rows ?? []), omitted: byType.includes(null) };
 }
 
 export function arrowOf(scene: Scene, message: number, causal = false): Arrow {
@@ -73,15 +88,7 @@ export function arrowOf(scene: Scene, message: number, causal = false): Arrow {
 /** `omitted`: the view holds too many messages to draw all of them. */
 export const arrowsOf = memoize((scene: Scene): { arrows: Arrow[]; omitted: boolean } => {
   const { run, scale } = scene;
-  const length = scale.end - scale.start;
-  const ranks = ranked(scene, DENSITY_MAX.essential * length);
-  let chosen = ranks?.essential ?? [];
-  let omitted = !ranks;
-  for (const rank of ['keepAlive', 'crowd'] as const) {
-    const more = ranks?.[rank] ?? [];
-    if (chosen.length + more.length <= DENSITY_MAX[rank] * length) chosen = chosen.concat(more);
-    else if (more.length) omitted = true;
-  }
+  const { chosen, omitted } = choose(scene);
   const causes = scene.curtainNs === Infinity ? (run.violation?.causes ?? []) : [];
   const causal = new Set(causes.flatMap((cause) => cause.messages));
   const arrows = [

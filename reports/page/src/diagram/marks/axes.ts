@@ -19,11 +19,12 @@ export function drawGrid(pen: Pen, scene: Scene) {
   }
 }
 
-/** "controller2" becomes "con2": the number distinguishes the lanes. */
+/** "controller2" becomes "cont2": the number distinguishes the lanes. */
 export function abbreviate(name: string, lengthMax: number): string {
   if (name.length <= lengthMax) return name;
   const digits = name.includes('×') ? '' : (/\d*$/.exec(name)?.[0] ?? '');
-  return name.split(' ×')[0].slice(0, Math.max(1, lengthMax - digits.length)) + digits;
+  const room = Math.max(1, lengthMax - digits.length);
+  return name.split(' ×')[0].slice(0, room < 10 ? Math.min(room, 4) : room) + digits;
 }
 
 export function drawLaneNames(pen: Pen, { lanes, scale, pitch, vertical }: Scene) {

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/collections';
 import { spaced } from '../../base/format';
 import { clamp } from '../../base/span';
-import { MessageClass } from '../../engine/types';
+import { MessageClass, MessageFlag } from '../../engine/types';
 import { circle, cross, type Paint, type Point } from '../surface/surface';
 import { type Arrow, arrowOf, arrowsOf } from './arrows';
 import { barThickness, type Pen, type Scene, visible } from './scene';
@@ -60,6 +60,16 @@ const thinned = (arrows: Arrow[], pixels: number) =>
 const densityOf = (scene: Scene) =>
   arrowsOf(scene).arrows.length / (scene.scale.end - scene.scale.start);
 
+/** A cross on a line: the first packet was lost, and the stream sent the message again. */
+function drawRetransmissions(pen: Pen, scene: Scene) {
+  for (const arrow of arrowsOf(scene).arrows) {
+    if (arrow.stub || !(scene.run.messages.flags[arrow.message] & MessageFlag.retransmitted))
+      continue;
+    pen.paths(cross(between(arrow, 0.3), 3), { stroke: 'failure', width: 1.4 });
+    pen.marks.add('lost or held');
+  }
+}
+
 export function drawMessages(pen: Pen, scene: Scene) {
   const { arrows, omitted } = arrowsOf(scene);
   const causal = arrows.filter((arrow) => arrow.causal);
@@ -83,6 +93,7 @@ export function drawMessages(pen: Pen, scene: Scene) {
     if (paint === STUB) pen.marks.add('lost or held');
   }
   drawArrows(pen, scene, causal, CAUSAL, true);
+  if (heads) drawRetransmissions(pen, scene);
   if (causal.length) pen.marks.add('cause');
   if (omitted) pen.marks.add('zoom in for messages');
   if (scene.selected >= 0) drawArrows(pen, scene, [arrowOf(scene, scene.selected)], SELECTED, true);
@@ -90,8 +101,8 @@ export function drawMessages(pen: Pen, scene: Scene) {
 
 export function drawMessageNames(pen: Pen, scene: Scene) {
   const { run, scale } = scene;
-  if (scene.pitch < 36) return;
-  const few = densityOf(scene) < NAMES_DENSITY_MAX;
+  if (scene.vertical || scene.pitch < 44) return;
+  const few = densityOf(scene) < NAMES_DENSITY_MAX && !arrowsOf(scene).omitted;
   for (const arrow of arrowsOf(scene).arrows) {
     const long = arrow.to[0] - arrow.from[0] >= 26;
     if (arrow.stub || !(few || (arrow.causal && long))) continue;
@@ -101,7 +112,7 @@ export function drawMessageNames(pen: Pen, scene: Scene) {
     );
     if (at[0] < scale.start + 20 || at[0] > scale.pixel(visible(scene).untilNs)) continue;
     const name = spaced(run.messageNames[run.messages.name[arrow.message]]);
-    pen.label(name, at, { colour: 'secondary', size: 10, align: 'center', halo: true });
+    pen.label(name, [at[0] + 8, at[1]], { colour: 'secondary', size: 10, halo: true });
   }
 }
 

@@ -3,6 +3,7 @@ import { groupBy, unique } from '../../base/collections';
 import { instant, offset, shorten, spaced } from '../../base/format';
 import { contains, lengthNs, overlaps } from '../../base/span';
 import { clockOffsetNs } from '../../engine';
+import type { RunData } from '../../engine/types';
 import { faultLabel } from '../../words/descriptions';
 import { circle, line, type Paint, type Type } from '../surface/surface';
 import { ticksOf } from './axes';
@@ -31,8 +32,11 @@ function annotate(pen: Pen, scene: Scene, timeNs: number, text: string, type: Ty
   );
 }
 
+/** A node that joins is not in trouble, and its lane shows when it starts. */
+export const faultsOf = (run: RunData) => run.faults.filter((fault) => fault.kind !== 'join');
+
 const faultsInView = (scene: Scene) =>
-  scene.run.faults.filter((fault) => overlaps(fault, visible(scene)));
+  faultsOf(scene.run).filter((fault) => overlaps(fault, visible(scene)));
 
 export function drawFaults(pen: Pen, scene: Scene) {
   for (const fault of faultsInView(scene)) {
@@ -47,6 +51,8 @@ export function drawFaultLabels(pen: Pen, scene: Scene) {
   const together = groupBy(faultsInView(scene), (fault) => `${fault.fromNs} ${fault.kind}`);
   // Among many faults, the reader could not tell which one a label names.
   if (together.length > 12) return;
+  // On a phone, labels would cover the lanes of two runs.
+  if (scene.vertical && scene.width < 250) return;
   for (const faults of together.sort((a, b) => lengthNs(b[0]) - lengthNs(a[0]))) {
     const { fromNs } = faults[0];
     const labelled = annotate(pen, scene, fromNs, shorten(faultLabel(scene.run, faults), 48), RED);

@@ -57,22 +57,22 @@ function drawBand(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operatio
     if (operation.outcome !== 'ok') failed[bin]++;
     else if (operation.stale) stale[bin]++;
   }
-  const thickness = barThickness(scene) + 4;
-  const edge = lane.centre - thickness / 2;
+  // Failures rise above the lane's centre and successes hang below it, so colour is not needed.
+  const half = barThickness(scene) / 2 + 5;
   all.forEach((total, bin) => {
-    if (!total) return;
     const from = scale.start + bin * BIN_PIXELS;
-    pen.marks.add('succeeded');
-    pen.box([from, edge, BIN_PIXELS, thickness], PAINTS.succeeded);
+    const above = Math.ceil((half * failed[bin]) / total);
+    if (failed[bin] < total) {
+      pen.marks.add('succeeded');
+      pen.box([from, lane.centre, BIN_PIXELS, Math.max(1, half - above)], PAINTS.succeeded);
+    }
     if (failed[bin]) {
       pen.marks.add('failed or in doubt');
-      pen.box([from, edge, BIN_PIXELS, Math.ceil((thickness * failed[bin]) / total)], {
-        fill: 'failure',
-      });
+      pen.box([from, lane.centre - above, BIN_PIXELS, above], { fill: 'failure' });
     }
     if (stale[bin]) {
       pen.marks.add('stale read');
-      pen.box([from + 1, edge - 3, 2, thickness + 6], PAINTS['stale read']);
+      pen.box([from + 1, lane.centre - half, 2, 2 * half], PAINTS['stale read']);
     }
   });
 }

@@ -1,0 +1,65 @@
+// One scenario of each folder: its hash, stepping, its causes, and a branch.
+import { readFileSync } from 'node:fs';
+import { expect } from '@playwright/test';
+import { groupBy } from '../src/base/collections';
+import { fallacy, fileOf, ROOT, resultOf, written } from './program';
+import { type Reader, test } from './reader';
+
+/** The scenario with the fewest events in each folder, by the golden hashes. */
+function smallestScenarios(): string[] {
+  const golden = readFileSync(`${ROOT}/tests/golden/hashes.txt`, 'utf8');
+  const rows = [...golden.matchAll(/(\w+\/\w+)\.json.* (\d+)$/gm)].sort(
+    (a, b) => Number(a[2]) - Number(b[2]),
+  );
+  return groupBy(
+    rows.map((row) => row[1]),
+    (name) => name.split('/')[0],
+  ).map(([name]) => name);
+}
+
+async function followCauses(reader: Reader) {
+  let previousMs = -1;
+  for (const cause of (await reader.part('Causes').getByRole('button').all()).slice(-3)) {
+    await cause.click();
+    await expect(cause).toHaveAttribute('aria-current', 'true');
+    expect(await reader.timeMs()).toBeGreaterThan(previousMs);
+    previousMs = await reader.timeMs();
+  }
+}
+
+async function step(reader: Reader) {
+  await reader.page.keyboard.press('Home');
+  await reader.press('Step forward');
+  const firstMs = await reader.timeMs();
+  expect(firstMs).toBeGreaterThan(0);
+  await reader.page.keyboard.press('ArrowRight');
+  await reader.page.keyboard.press('ArrowLeft');
+  expect(await reader.timeMs()).toBe(firstMs);
+}
+
+const scenarios = smallestScenarios().filter((name) => !name.startsWith('libraft/'));
+if (scenarios.length < 8) throw new Error('tests/golden/hashes.txt has an unexpected format');
+
+for (const name of scenarios) {
+  test(`${name} opens, steps and branches`, async ({ reader }) => {
+    await reader.open(`run=${name}`);
+    const { hash } = resultOf(fileOf(name));
+    await expect(reader.hashes).toHaveText([hash]);
+    await followCauses(reader);
+    await step(reader);
+    await reader.press('Crash');
+    await expect(reader.headline).toContainText('crashed at');
+    const change = new URLSearchParams(await reader.copy('Copy link')).get('also') ?? '';
+    await expect(reader.hashes).toHaveText([hash, resultOf(fileOf(name), '--set', change).hash]);
+  });
+}
+
+test('a run of libraft opens from its trace', async ({ reader }) => {
+  test.skip(!/libraft \d/.test(fallacy('list', 'nodes')), 'the program was built without libraft');
+  const file = fileOf('libraft/over_ack');
+  await reader.open('', written('libraft.html', 'report', file));
+  await expect(reader.hashes).toHaveText([resultOf(file).hash]);
+  await followCauses(reader);
+  await step(reader);
+  await expect(reader.part('What if')).toContainText('cannot change');
+});

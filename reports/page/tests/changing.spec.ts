@@ -1,0 +1,62 @@
+// Changing a run and passing it on: what-if, links and exports.
+import { readFileSync } from 'node:fs';
+import { expect } from '@playwright/test';
+import { BUG, fallacy, fileOf, LESSON, resultOf, scratch, written } from './program';
+import { test } from './reader';
+
+test('each what-if gives a second future, and the browser goes back from it', async ({
+  reader,
+  page,
+}) => {
+  await reader.open(`run=${BUG}`);
+  for (const [action, words] of [
+    ['Drop', /lost, the violation occurs .* later/],
+    ['Delay', /delayed/],
+    ['Duplicate', /duplicated/],
+    ['Cut its link', /n1 cut from n2/],
+    ['Other chance from here', /other chance from 443/],
+  ] as const) {
+    await reader.part('Causes').getByRole('button').last().click();
+    await reader.press(action);
+    await expect(reader.headline).toContainText(words);
+    await page.goBack();
+    await expect(reader.hashes).toHaveCount(1);
+  }
+  await page.getByLabel('bug R25').click();
+  await expect(reader.headline).toContainText('With no planted bug, no check is violated.');
+});
+
+test('a copied link opens the same runs at the same moment', async ({ reader, page }) => {
+  await reader.open(`run=${LESSON}&view=0~6000&t=1500`);
+  for (const action of ['Next seed', 'Isolate', 'Zoom in', 'Step forward'])
+    await reader.press(action);
+  const seen = () =>
+    Promise.all([
+      reader.hashes.allTextContents(),
+      reader.timeMs(),
+      reader.diagram.getAttribute('aria-label'),
+    ]);
+  const sent = await seen();
+  const link = await reader.copy('Copy link');
+  await page.goto('about:blank');
+  await reader.open(link.split('#')[1]);
+  expect(await seen()).toEqual(sent);
+});
+
+test('the exports of a comparison work outside the page', async ({ reader, page }) => {
+  await reader.open(
+    '',
+    written('compare.html', 'report', fileOf(LESSON), '--compare', fileOf(BUG)),
+  );
+  const { hash } = resultOf(fileOf(BUG));
+  expect(resultOf(await reader.download('Scenario as JSON')).hash).toBe(hash);
+  expect(fallacy('replay', await reader.download('Run as a recording'))).toContain(hash);
+  const svg = readFileSync(await reader.download('Picture as SVG'), 'utf8');
+  const text = await page.evaluate(
+    (xml) => new DOMParser().parseFromString(xml, 'image/svg+xml').documentElement.textContent,
+    svg,
+  );
+  expect(text).toMatch(new RegExp(`leader, term 1[^]*${hash}`));
+  await page.goto(`file://${scratch('course.html', await reader.copy('Copy an iframe line'))}`);
+  await expect(page.frameLocator('iframe').getByTestId('hash').last()).toHaveText(hash);
+});

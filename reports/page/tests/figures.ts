@@ -1,0 +1,101 @@
+// `npm run figures`: measures sizes and speeds, and prints each beside its target. Times mean
+// something only on an idle machine, so a missed target is printed and fails nothing.
+import { statSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { quantile } from '../src/base/statistics';
+import { fallacy, fileOf, INCIDENT, playground, TWIN, written } from './program';
+import { type Reader, test } from './reader';
+
+const median = (values: number[]) => quantile(values, 0.5) ?? Number.NaN;
+
+function print(what: string, value: number, unit: string, most?: number) {
+  const target = most ? `, at most ${most}${value > most ? ': MISSED' : ''}` : '';
+  console.log(`${what}: ${Math.round(value)} ${unit}${target} (load ${loadavg()[0].toFixed(1)})`);
+}
+
+const incident = () => written('incident.html', 'report', fileOf(INCIDENT));
+
+function recordingPage(name: string, scenario: string, duration: string) {
+  const recording = written(`${name}.db`, 'run', fileOf(scenario), '--set', `duration=${duration}`);
+  return written(`${name}.html`, 'report', recording);
+}
+
+/** From the start of the navigation to the frame after the diagram's first; the median of three. */
+async function firstPicture(reader: Reader, what: string, file: string, mostMs: number) {
+  const times = [];
+  for (let i = 0; i < 3; i++) {
+    await reader.page.goto('about:blank');
+    await reader.page.goto(`file://${file}`, { waitUntil: 'commit' });
+    times.push(await reader.page.evaluate(async () => {
+      while (!document.querySelector('.picture canvas')) await new Promise((resume) => setTimeout(resume, 10));
+      await new Promise(requestAnimationFrame);
+      return performance.now();
+    }));
+  }
+  const events = (await reader.page.locator('footer').innerText()).match(/[\d,]+ events/g);
+  print(`${what}, ${events?.join(' and ')}`, median(times), 'ms', mostMs);
+}
+
+test('sizes', () => {
+  print('page without the simulator', statSync('dist/index.html').size / 1000, 'kB');
+  print('report with all node kinds', statSync(incident()).size / 1000, 'kB');
+  print('playground', statSync(playground()).size / 1000, 'kB', 1500);
+});
+
+test('first picture', async ({ reader }) => {
+  await firstPicture(reader, 'run', written('short.html', 'report', fileOf(INCIDENT), '--set', 'duration=48s'), 1000);
+  await firstPicture(reader, 'incident and twin', written('twins.html', 'report', fileOf(INCIDENT), '--compare', fileOf(TWIN)), 1500);
+});
+
+test('recordings', async ({ reader }) => {
+  await firstPicture(reader, 'recording that the page repeats', recordingPage('repeated', INCIDENT, '470s'), 3000);
+  await firstPicture(reader, 'recording as a trace', recordingPage('traced', 'libraft/over_ack', '540s'), 3000);
+});
+
+test('frames', async ({ reader }) => {
+  // The incident has about 700 messages a second.
+  for (const seconds of [160, 5]) {
+    await reader.open(`run=${INCIDENT}&view=20000~${20_000 + 1000 * seconds}`, incident());
+    await reader.page.waitForTimeout(3000);
+    const frames = await reader.diagram.evaluate(async (canvas) => {
+      const times: number[] = [];
+      while (times.length <= 100) {
+        canvas.dispatchEvent(new WheelEvent('wheel', { deltaX: 3 }));
+        await new Promise(requestAnimationFrame);
+        times.push(performance.now());
+      }
+      return times.slice(1).map((time, i) => time - times[i]);
+    });
+    print(`median frame while panning over ${700 * seconds} messages`, median(frames), 'ms', 33);
+  }
+});
+
+test('any moment', async ({ reader, page }) => {
+  await reader.open('', incident());
+  await page.waitForTimeout(5000); // The worker takes its snapshots.
+  const times = await reader.part('State').evaluateHandle((state) => {
+    const taken: number[] = [];
+    let startMs = 0;
+    addEventListener('pointerdown', () => { startMs = performance.now(); }, true);
+    new MutationObserver(() => state.ariaBusy === 'true' || taken.push(performance.now() - startMs)).observe(state, { attributes: true });
+    return taken;
+  });
+  for (let i = 1; i <= 30; i++) {
+    await reader.part('Selected time').click({ position: { x: (i * 617) % 1050, y: 10 } });
+    await reader.settled();
+  }
+  print('from a click to the state of that moment, median', median(await times.jsonValue()), 'ms', 50);
+  print('the slowest of 30', Math.max(...(await times.jsonValue())), 'ms', 50);
+});
+
+test('speed of the simulator', async ({ reader }) => {
+  async function timed(action: () => unknown) {
+    const startMs = performance.now();
+    await action();
+    return performance.now() - startMs;
+  }
+  const nativeMs = await timed(() => fallacy('sweep', fileOf(INCIDENT), '--seeds', '1..30', '--jobs', '1'));
+  await reader.open('', incident());
+  const pageMs = await timed(() => reader.press('Run a sweep'));
+  print('a sweep in the page', (100 * pageMs) / nativeMs, '% of the native time', 200);
+});
