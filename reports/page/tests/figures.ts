@@ -26,11 +26,14 @@ async function firstPicture(reader: Reader, what: string, file: string, mostMs: 
   for (let i = 0; i < 3; i++) {
     await reader.page.goto('about:blank');
     await reader.page.goto(`file://${file}`, { waitUntil: 'commit' });
-    times.push(await reader.page.evaluate(async () => {
-      while (!document.querySelector('.picture canvas')) await new Promise((resume) => setTimeout(resume, 10));
-      await new Promise(requestAnimationFrame);
-      return performance.now();
-    }));
+    times.push(
+      await reader.page.evaluate(async () => {
+        while (!document.querySelector('.picture canvas'))
+          await new Promise((resume) => setTimeout(resume, 10));
+        await new Promise(requestAnimationFrame);
+        return performance.now();
+      }),
+    );
   }
   const events = (await reader.page.locator('footer').innerText()).match(/[\d,]+ events/g);
   print(`${what}, ${events?.join(' and ')}`, median(times), 'ms', mostMs);
@@ -43,13 +46,33 @@ test('sizes', () => {
 });
 
 test('first picture', async ({ reader }) => {
-  await firstPicture(reader, 'run', written('short.html', 'report', fileOf(INCIDENT), '--set', 'duration=48s'), 1000);
-  await firstPicture(reader, 'incident and twin', written('twins.html', 'report', fileOf(INCIDENT), '--compare', fileOf(TWIN)), 1500);
+  await firstPicture(
+    reader,
+    'run',
+    written('short.html', 'report', fileOf(INCIDENT), '--set', 'duration=48s'),
+    1000,
+  );
+  await firstPicture(
+    reader,
+    'incident and twin',
+    written('twins.html', 'report', fileOf(INCIDENT), '--compare', fileOf(TWIN)),
+    1500,
+  );
 });
 
 test('recordings', async ({ reader }) => {
-  await firstPicture(reader, 'recording that the page repeats', recordingPage('repeated', INCIDENT, '470s'), 3000);
-  await firstPicture(reader, 'recording as a trace', recordingPage('traced', 'libraft/over_ack', '540s'), 3000);
+  await firstPicture(
+    reader,
+    'recording that the page repeats',
+    recordingPage('repeated', INCIDENT, '470s'),
+    3000,
+  );
+  await firstPicture(
+    reader,
+    'recording as a trace',
+    recordingPage('traced', 'libraft/over_ack', '540s'),
+    3000,
+  );
 });
 
 test('frames', async ({ reader }) => {
@@ -76,15 +99,28 @@ test('any moment', async ({ reader, page }) => {
   const times = await reader.part('State').evaluateHandle((state) => {
     const taken: number[] = [];
     let startMs = 0;
-    addEventListener('pointerdown', () => { startMs = performance.now(); }, true);
-    new MutationObserver(() => state.ariaBusy === 'true' || taken.push(performance.now() - startMs)).observe(state, { attributes: true });
+    addEventListener(
+      'pointerdown',
+      () => {
+        startMs = performance.now();
+      },
+      true,
+    );
+    new MutationObserver(
+      () => state.ariaBusy === 'true' || taken.push(performance.now() - startMs),
+    ).observe(state, { attributes: true });
     return taken;
   });
   for (let i = 1; i <= 30; i++) {
     await reader.part('Selected time').click({ position: { x: (i * 617) % 1050, y: 10 } });
     await reader.settled();
   }
-  print('from a click to the state of that moment, median', median(await times.jsonValue()), 'ms', 50);
+  print(
+    'from a click to the state of that moment, median',
+    median(await times.jsonValue()),
+    'ms',
+    50,
+  );
   print('the slowest of 30', Math.max(...(await times.jsonValue())), 'ms', 50);
 });
 
@@ -94,7 +130,9 @@ test('speed of the simulator', async ({ reader }) => {
     await action();
     return performance.now() - startMs;
   }
-  const nativeMs = await timed(() => fallacy('sweep', fileOf(INCIDENT), '--seeds', '1..30', '--jobs', '1'));
+  const nativeMs = await timed(() =>
+    fallacy('sweep', fileOf(INCIDENT), '--seeds', '1..30', '--jobs', '1'),
+  );
   await reader.open('', incident());
   const pageMs = await timed(() => reader.press('Run a sweep'));
   print('a sweep in the page', (100 * pageMs) / nativeMs, '% of the native time', 200);

@@ -17,8 +17,13 @@ export async function fontFaces(): Promise<string> {
     '/* Inter (c) The Inter Project Authors, Source Serif 4 (c) Adobe: SIL Open Font License 1.1 */';
   for (const { family, name, min, max } of FONTS) {
     const path = `node_modules/@fontsource-variable/${name}/files/${name}-latin-wght-normal.woff2`;
-    const options = { targetFormat: 'woff2', variationAxes: { wght: min === max ? min : { min, max } }, keepFeatures: ['kern', 'tnum'], noHinting: true } as const;
-const font = await subsetFont(await readFile(path), CHARACTERS, options);
+    const options = {
+      targetFormat: 'woff2',
+      variationAxes: { wght: min === max ? min : { min, max } },
+      keepFeatures: ['kern', 'tnum'],
+      noHinting: true,
+    } as const;
+    const font = await subsetFont(await readFile(path), CHARACTERS, options);
     const source = `url(data:font/woff2;base64,${font.toString('base64')})`;
     css += `@font-face{font-family:"${family}";font-weight:${min} ${max};src:${source}}`;
   }
