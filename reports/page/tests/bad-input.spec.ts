@@ -34,7 +34,7 @@ test('hostile texts stay texts', async ({ reader, page }) => {
     why: HOSTILE,
     answer: HOSTILE,
     duration: '1s',
-    nodes: [{ kind: 'raft', count: 30 }],
+    nodes: [{ kind: 'raft', name: 'n', count: 30 }],
   };
   await reader.open(
     `find=${encodeURIComponent(HOSTILE)}&run=hostile.json`,
@@ -64,14 +64,23 @@ test('the reader can stop a run', async ({ reader, page }) => {
 test('the recording of a killed process opens as unfinished', async ({ reader }) => {
   const child = spawn(
     PROGRAM,
-    ['run', fileOf(INCIDENT), '--set', 'duration=1d', '--out', scratch('killed.db')],
+    [
+      'run',
+      fileOf(INCIDENT),
+      '--set',
+      'duration=1d',
+      '--level',
+      'trace',
+      '--out',
+      scratch('killed.db'),
+    ],
     { cwd: ROOT, stdio: 'ignore' },
   );
   const grown = () =>
     readdirSync(scratch('')).find(
       (name) =>
         name.includes('killed.db') &&
-        (statSync(scratch(name), { throwIfNoEntry: false })?.size ?? 0) > 8e6,
+        (statSync(scratch(name), { throwIfNoEntry: false })?.size ?? 0) > 4e6,
     );
   await expect
     .poll(grown, { intervals: [20] })

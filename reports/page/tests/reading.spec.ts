@@ -22,7 +22,9 @@ test('a violation opens at its moment, with diverging logs and its likelihood', 
 });
 
 test('Kafka shows the leaders and the logs of a partition', async ({ reader }) => {
-  await reader.open(`run=${KAFKA}&t=115000`);
+  await reader.open(`run=${KAFKA}`);
+  await reader.part('Go to a time').fill('115 s');
+  await reader.page.keyboard.press('Enter');
   await expect(reader.part('Logs of orders-0')).toContainText('broker1 stale leader');
 });
 

@@ -56,6 +56,7 @@ export function sampleRun(changes: Partial<Run> = {}, measures: Record<string, n
     events: { count: 0 },
     headline: [],
     roles: [],
+    story: [],
     faults: [],
     outages: [],
     operations: [],

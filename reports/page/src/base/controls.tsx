@@ -30,13 +30,19 @@ export function Select<T>({ label, value, options, words = String, onChange }: S
 
 /** A text that takes effect on Enter, or when the field loses the focus. */
 export function Field(props: { label: string; value: string; onChange: (text: string) => void }) {
+  const [draft, setDraft] = useState<string>();
+  function commit(text: string) {
+    setDraft(undefined);
+    props.onChange(text.trim());
+  }
   return (
     <input
-      key={props.value}
       aria-label={props.label}
-      defaultValue={props.value}
+      value={draft ?? props.value}
       spellcheck={false}
-      onChange={(event) => props.onChange(event.currentTarget.value.trim())}
+      onInput={(event) => setDraft(event.currentTarget.value)}
+      onChange={(event) => commit(event.currentTarget.value)}
+      onBlur={() => setDraft(undefined)}
     />
   );
 }

@@ -47,6 +47,12 @@ export function instant(ns: number, resolutionNs = ns < SECOND ? MS / 10 : MS): 
   );
 }
 
+/** Reads "2.5 s", "300ms", or a number of seconds. */
+export function parseInstant(text: string): number | null {
+  const match = /^(\d*\.?\d+)\s*(ms|s)?$/.exec(text);
+  return match && Math.round(Number(match[1]) * (match[2] === 'ms' ? MS : SECOND));
+}
+
 export const offset = (ns: number) => (ns < 0 ? '−' : '+') + duration(Math.abs(Math.round(ns)));
 
 export const count = (n: number, one: string, many = `${one}s`) =>
@@ -65,7 +71,7 @@ export const spaced = (name: string) => name.replaceAll('_', ' ');
 
 export const shorten = (text: string, lengthMax: number) =>
   text.length > lengthMax
-    ? `${text.slice(0, Math.max(1, lengthMax - 1)).replace(/(?<=.{20}) \S{0,15}$/, '')}…`
+    ? `${text.slice(0, Math.max(1, lengthMax - 1)).replace(/(?<=.{20})[.,;:]? \S{0,15}$/, '')}…`
     : text;
 
 /** Adds the capital and the full stop. A leading name such as n1 keeps its case. */

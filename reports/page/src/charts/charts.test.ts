@@ -13,17 +13,20 @@ test('a run without operations, clock errors and prices has no charts', () => {
 
 test('an outage has no throughput, no availability and no latency', () => {
   const operations = range(100).map((i) =>
-    sampleRead(i * 10 * MS, i < 50 ? { stale: i === 0 } : { outcome: 'info' }),
+    sampleRead(
+      i * 10 * MS,
+      i < 50 ? { stale: i === 0, staleNs: i === 0 ? 7 : 0 } : { outcome: 'info' },
+    ),
   );
-  const ends = runPlots([sampleRun({ operations })], whole).map(({ series: [{ ys }] }) => [
-    ys[0],
-    ys.at(-1),
-  ]);
+  const ends = runPlots(
+    [sampleRun({ operations, nodes: [{ name: 'client', zone: '', group: 0, client: true }] })],
+    whole,
+  ).map(({ series: [{ ys }] }) => [ys[0], ys.at(-1)]);
   expect(ends).toEqual([
     [100, 0],
     [1, 0],
     [MS, null],
-    [0.2, null],
+    [7, null],
   ]);
 });
 

@@ -24,8 +24,13 @@ interface Kind extends Pick<Plot, 'title' | 'formatY' | 'yMax'> {
 }
 
 const busy = (run: RunData) => run.operations.length >= OPERATIONS_MIN;
-const share = (part: Operation[], all: Operation[]) =>
-  all.length ? part.length / all.length : null;
+
+/** While all clients wait, no operation ends; that is an outage, not a gap in the data. */
+function availability(run: RunData, { ended, succeeded, middleNs }: Bin): number | null {
+  if (ended.length) return succeeded.length / ended.length;
+  return run.outages.some((outage) => contains(outage, middleNs)) ? 0 : null;
+}
+
 const latencyNs = (rank: number) => (bin: Bin) =>
   quantile(
     bin.succeeded.map((each) => each.endNs - each.dueNs),
@@ -49,7 +54,7 @@ const KINDS: Kind[] = [
     formatY: percent,
     yMax: 1,
     applies: busy,
-    lines: () => [['', (bin) => share(bin.succeeded, bin.ended)]],
+    lines: (run) => [['', (bin) => availability(run, bin)]],
   },
   {
     title: 'Latency of successful operations',
@@ -61,16 +66,16 @@ const KINDS: Kind[] = [
     ],
   },
   {
-    title: 'Staleness: reads that missed an acknowledged write',
-    formatY: percent,
+    title: 'Staleness: for how long a read’s value had been overwritten, at most',
+    formatY: duration,
     applies: (run) => run.operations.some((each) => each.stale),
     lines: () => [
       [
         '',
-        ({ succeeded }) =>
-          share(
-            succeeded.filter((each) => each.stale),
-            succeeded.filter((each) => each.reads),
+        (bin) =>
+          quantile(
+            bin.succeeded.filter((each) => each.reads).map((each) => each.staleNs),
+            1,
           ),
       ],
     ],
@@ -116,7 +121,10 @@ function binsOf(operations: Operation[], view: Span, binCount: number): Bin[] {
 
 export function runPlots(runs: RunData[], view: Span): Plot[] {
   const ended = runs.map((run) =>
-    run.operations.filter((each) => each.outcome !== 'open' && contains(view, each.endNs)),
+    run.operations.filter(
+      (each) =>
+        run.nodes[each.client].client && each.outcome !== 'open' && contains(view, each.endNs),
+    ),
   );
   const binCount = clamp(Math.round(ended[0].length / 12), 20, 120);
   const bins = ended.map((operations) => binsOf(operations, view, binCount));

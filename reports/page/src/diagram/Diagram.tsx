@@ -20,7 +20,7 @@ import { Story } from './Story';
 import type { Point, Surface } from './surface/surface';
 
 /** The pixels of the first screen that header, headline and scrubber use. */
-const SURROUNDINGS = { desktop: 300, phone: 400 };
+const SURROUNDINGS = { desktop: 310, phone: 400 };
 
 function Caption({ run, name }: { run: Run; name: string }) {
   if (concealed.value)

@@ -1,6 +1,7 @@
 // The whole run in miniature, as a slider for the selected time. A frame marks the view.
 import { useCallback } from 'preact/hooks';
-import { instant } from '../base/format';
+import { Field } from '../base/controls';
+import { instant, parseInstant } from '../base/format';
 import { useWidth } from '../base/hooks';
 import { lengthNs, MS } from '../base/span';
 import type { RunData, Span } from '../engine/types';
@@ -55,7 +56,13 @@ export function Scrubber() {
   const { fromNs, untilNs } = view.value;
   return (
     <div class="scrubber" style={{ marginRight: RIGHT_MARGIN }}>
-      <time style={{ width: phone.value ? 72 : gutter.value }}>{instant(timeNs.value)}</time>
+      <span style={{ width: phone.value ? 72 : gutter.value }}>
+        <Field
+          label="Go to a time"
+          value={instant(timeNs.value)}
+          onChange={(text) => goTo(parseInstant(text) ?? timeNs.value)}
+        />
+      </span>
       <div
         ref={ref}
         role="slider"

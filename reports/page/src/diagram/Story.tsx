@@ -7,7 +7,8 @@ import { CauseText, followCause } from '../panels/Causes';
 import { MiniatureLogs } from '../panels/Logs';
 import { type LogTable, logTables } from '../panels/log-table';
 import { showStory } from '../state/view';
-import { causesOf, STORY_LINE } from './layout/story';
+import { causesOf } from '../words/causes';
+import { STORY_LINE } from './layout/story';
 import type { Scene } from './marks/scene';
 
 const MINIATURE_COLUMNS = 10;
@@ -43,7 +44,7 @@ export function Story({ scene, run }: { scene: Scene; run: Run }) {
     <div class="story" aria-busy={logs.pending}>
       {earlier > 0 && (
         <Button class="link" onClick={() => showStory(Infinity)}>
-          Show {count(earlier, 'earlier cause')}
+          Show {count(earlier, 'earlier step')}
         </Button>
       )}
       <ol aria-label="Causes">

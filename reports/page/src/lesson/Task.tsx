@@ -83,7 +83,8 @@ export function Task({ run, step }: StepProps) {
         {attempt && <Verdict run={run} step={step} attempt={attempt} />}
         {!attempt && step.faults > 0 && (
           <p class="reason">
-            You may add {count(step.faults, 'fault')}. Select its time in the diagram first.
+            You may add {count(step.faults, 'fault')}. First select a time in the diagram, or type
+            it below.
           </p>
         )}
       </div>

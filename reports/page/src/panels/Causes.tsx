@@ -1,10 +1,10 @@
 // The chain of causes of a violation. Each step moves the diagram.
 import { batch } from '@preact/signals';
 import { Button } from '../base/controls';
-import { instant } from '../base/format';
-import { causesOf } from '../diagram/layout/story';
-import type { Cause, Run } from '../engine/types';
+import { instant, sentence } from '../base/format';
+import type { Cause, Run, Violation } from '../engine/types';
 import { goTo, selectMessage, timeNs } from '../state/view';
+import { causesOf } from '../words/causes';
 
 /** The cause before or after the selected time. */
 export const adjacentCause = (run: Run, direction: 1 | -1) =>
@@ -21,7 +21,7 @@ export function followCause(run: Run, cause: Cause) {
 
 /** What happened stands out; its trigger and the previous values recede. */
 export function CauseText({ cause }: { cause: Cause }) {
-  const parts = cause.text.split(/( \((?:was|from) [^)]*\)|, (?:on|as) .*$)/);
+  const parts = cause.text.split(/( \((?:was |from |context)[^)]*\)|, (?:on|as) .*$)/);
   return (
     <span class="cause">
       {parts.map((part, i) => (i % 2 ? <span key={i}>{part}</span> : part))}
@@ -71,5 +71,15 @@ export function CauseStrip({ run }: { run: Run }) {
         ›
       </Button>
     </div>
+  );
+}
+
+/** The violated check, what it demands, and its whole witness. */
+export function Witness({ violation: { check, summary, detail } }: { violation: Violation }) {
+  return (
+    <p class="witness">
+      <b class="bad">{check}</b> {summary && `demands: ${sentence(summary)}`} <b>Witness:</b>{' '}
+      {sentence(detail)}
+    </p>
   );
 }

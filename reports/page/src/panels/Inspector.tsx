@@ -45,7 +45,7 @@ interface Props {
 }
 
 function State({ run, moment, width }: Props) {
-  const tables = logTables(run, moment, scope.value, Math.max(2, Math.floor((width - 124) / 54)));
+  const tables = logTables(run, moment, scope.value, Math.max(2, Math.floor((width - 134) / 54)));
   const chosen = selection.value?.run === run ? selection.value.message : -1;
   return (
     <>

@@ -11,18 +11,21 @@ import { emphasis, type Sentence } from '../words/headline';
 const LARGE_TYPE_MAX = 130;
 const REASON_MAX = { desktop: 330, phone: 140 };
 
+const keepNumbersWithNouns = (text: string) =>
+  text.replace(/(?<=entry|term|epoch|index|offset|key) (?=\d)|(?<=\d) (?=m?s\b|%)/g, '\u00a0');
+
 export function Sentences({ sentences }: { sentences: Sentence[] }) {
   const length = sum(sentences.map(({ premise = '', text }) => premise.length + text.length));
   return (
     <h1 class={length > LARGE_TYPE_MAX ? 'long' : ''} aria-live="polite">
       {sentences.map(({ premise, text, bad }, i) => {
-        const [before, figure, after] = emphasis(text);
+        const [before, figure, after] = emphasis(text).map(keepNumbersWithNouns);
         return (
           <Fragment key={i}>
             {i > 0 && ' '}
             {premise}
             {before}
-            <em class={bad ? 'bad' : ''}>{figure}</em>
+            <em class={bad && !/^0(\.0*)?\s/.test(figure) ? 'bad' : ''}>{figure}</em>
             {after}
           </Fragment>
         );

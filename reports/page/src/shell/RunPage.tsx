@@ -10,7 +10,7 @@ import { Diagram } from '../diagram/Diagram';
 import { Scrubber } from '../diagram/Scrubber';
 import type { Run } from '../engine/types';
 import { goToStep, Lesson, Worksheet } from '../lesson/Lesson';
-import { CauseStrip } from '../panels/Causes';
+import { CauseStrip, Witness } from '../panels/Causes';
 import { History } from '../panels/History';
 import { Inspector } from '../panels/Inspector';
 import { LISTINGS, rowAt } from '../panels/listing';
@@ -63,10 +63,11 @@ function Panels({ run }: { run: Run }) {
           ))}
         </nav>
       )}
+      {run.violation && <Witness violation={run.violation} />}
       <div class="columns">
         <Inspector run={run} />
         <History run={run} />
-        <WhatIf run={run} />
+        {lessonStep.value?.kind !== 'task' && <WhatIf run={run} />}
       </div>
       {run.violation && <Likelihood key={run} run={run} />}
       <RunCharts />

@@ -3,6 +3,7 @@ import { computed, signal } from '@preact/signals';
 import { contains, lengthNs } from '../base/span';
 import type { LessonStep, Run } from '../engine/types';
 import type { Place } from '../link/link';
+import { causesOf } from '../words/causes';
 import { stopAnimation, unfold } from './playback';
 import { endNs, runs, scopes, specs, violated } from './runs';
 import {
@@ -24,6 +25,8 @@ import {
 } from './view';
 
 const HASH_DIGITS = 8;
+/** With fewer steps, the overview tells more than the story. */
+const STORY_STEPS_MIN = 4;
 
 /** The step of the lesson, from 1; 0 outside a lesson. */
 export const stepNumber = signal(0);
@@ -56,7 +59,8 @@ function interestingNs(run: Run): number {
 }
 
 function chooseView(place: Place, step: LessonStep | undefined) {
-  const asStory = place.story ?? (runs.value.length === 1 && !step && !place.view);
+  const hasStory = runs.value.length === 1 && causesOf(runs.value[0]).length >= STORY_STEPS_MIN;
+  const asStory = place.story ?? (hasStory && !step && !place.view);
   if (asStory && violated.value && step?.kind !== 'predict') {
     showStory();
     if (place.view && place.view.fromNs < view.value.fromNs) showStory(Infinity);

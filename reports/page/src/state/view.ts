@@ -11,7 +11,7 @@ export const STEP_UNITS = ['event', 'message', 'leadership'] as const;
 export type StepUnit = (typeof STEP_UNITS)[number];
 
 /** The causes that fit on one screen. */
-const STORY_CAUSES = 13;
+const STORY_CAUSES = 15;
 
 export const timeNs = signal(0);
 export const view = signal<Span>({ fromNs: 0, untilNs: MS });

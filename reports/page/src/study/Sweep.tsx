@@ -5,7 +5,7 @@ import { useAsync } from '../base/hooks';
 import type { Cell, Run } from '../engine/types';
 import { withSets } from '../link/link';
 import { engine } from '../state/session';
-import { scenarioOf } from '../words/premise';
+import { matrixOf } from '../words/premise';
 import { addResult, cellsOf } from './cells';
 import { StudyView } from './StudyView';
 
@@ -13,7 +13,7 @@ const SEED_COUNTS = [10, 30, 100, 1000];
 const REDRAW_MS = 300;
 
 export function Sweep({ run }: { run: Run }) {
-  const matrix = scenarioOf(run).matrix as Record<string, unknown[]> | undefined;
+  const matrix = matrixOf(run);
   const [seedCount, setSeedCount] = useState(30);
   const [plan, setPlan] = useState<Cell[]>([]);
   const [cells, setCells] = useState<Cell[]>([]);
@@ -49,7 +49,9 @@ export function Sweep({ run }: { run: Run }) {
           onChange={setSeedCount}
         />
         <Button onClick={() => setPlan(cellsOf({}))}>Run a sweep</Button>
-        {matrix && <Button onClick={() => setPlan(cellsOf(matrix))}>Run the lab</Button>}
+        {Object.keys(matrix).length > 0 && (
+          <Button onClick={() => setPlan(cellsOf(matrix))}>Run the lab</Button>
+        )}
         {pending && plan.length > 0 && <Button onClick={() => setPlan([])}>Stop</Button>}
       </p>
       {error && <p class="bad">{error}</p>}

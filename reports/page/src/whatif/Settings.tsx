@@ -1,8 +1,8 @@
 // What if a setting had another value, or a planted bug were on or off?
-import { unique } from '../base/collections';
+import { groupBy, unique } from '../base/collections';
 import { Checkbox, Disclosure, Field, Select } from '../base/controls';
 import type { Group, Run, Setting } from '../engine/types';
-import { scenarioOf } from '../words/premise';
+import { matrixOf, scenarioOf } from '../words/premise';
 import { changeSetting } from './changes';
 
 const SUGGESTIONS_MAX = 5;
@@ -15,7 +15,7 @@ function SettingRow({ run, setting }: { run: Run; setting: Setting }) {
     onChange: (text: string) => changeSetting(run, path, text),
   };
   return (
-    <div class="setting" title={summary}>
+    <div class={value.length > 16 ? 'setting wide' : 'setting'} title={summary}>
       <span>{name}</span>
       {choices.length ? (
         <Select {...control} options={unique([...choices, value])} />
@@ -40,17 +40,29 @@ function Bugs({ run, group, on }: { run: Run; group: Group; on: boolean }) {
     ));
 }
 
+/** The choice among a scenario's `systems`, if it has any. */
+function systemSetting(run: Run): Setting[] {
+  const choices = matrixOf(run).system?.map(String);
+  const value = String(scenarioOf(run).system ?? '');
+  return choices
+    ? [{ name: 'system', path: 'system', summary: '', value, choices, isDefault: false }]
+    : [];
+}
+
 /** The settings that the scenario's lab varies, then those that the scenario sets. */
 function suggestions(run: Run): Setting[] {
-  const all = run.groups.flatMap((group) => group.settings);
-  const varied = Object.keys(scenarioOf(run).matrix ?? {});
+  const all = [...systemSetting(run), ...run.groups.flatMap((group) => group.settings)];
+  const varied = Object.keys(matrixOf(run));
   // A value without a digit or a choice is a name that connects groups.
   const tunable = (setting: Setting) =>
     !setting.isDefault && (setting.choices.length || /\d/.test(setting.value));
-  return unique([
+  const wanted = [
     ...all.filter((setting) => varied.includes(setting.path)),
     ...all.filter(tunable),
-  ]).slice(0, SUGGESTIONS_MAX);
+  ];
+  return groupBy(wanted, (setting) => setting.name)
+    .map(([first]) => first)
+    .slice(0, SUGGESTIONS_MAX);
 }
 
 export function Settings({ run }: { run: Run }) {

@@ -6,7 +6,7 @@ import type { RunData } from '../engine/types';
 type Measures = RunData['result']['measures'];
 
 export interface Figure {
-  value(measures: Measures): number | undefined;
+  value(measures: Measures, run: RunData): number | undefined;
   format(value: number): string;
   label: string;
   /** The label for the value 1, if it differs. */
@@ -45,13 +45,14 @@ export const FIGURES: Figure[] = [
     bad: true,
   },
   {
-    value: (m) => m.write_outage_max_ns,
+    value: (m) => (m.write_outages === 0 ? 0 : m.write_outage_max_ns),
     format: duration,
-    label: 'write outage',
+    label: 'max write outage',
     clause: (ns) => (ns ? `writes stalled for up to ${duration(ns)}` : 'writes never stalled'),
   },
   {
-    value: (m) => m.leader_changes,
+    // The measure does not count the leaders of partitions.
+    value: (m, run) => (run.roles.some((span) => span.scope) ? 0 : m.leader_changes),
     format: number,
     label: 'leaders',
     singular: 'leader',
@@ -83,7 +84,8 @@ export const FIGURES: Figure[] = [
   },
 ];
 
-export const valueIn = (run: RunData, figure: Figure) => figure.value(run.result.measures) || 0;
+export const valueIn = (run: RunData, figure: Figure) =>
+  figure.value(run.result.measures, run) || 0;
 
 /** The same figures for all runs, so that their captions can be compared. */
 export const captionFigures = (runs: RunData[]) =>

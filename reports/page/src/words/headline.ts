@@ -1,5 +1,5 @@
 // The sentence that tells the outcome, the line below it, and the names of the runs.
-import { count, duration, instant, sentence, spaced } from '../base/format';
+import { duration, instant, sentence, spaced } from '../base/format';
 import { firstDifference } from '../engine';
 import type { Run, RunData } from '../engine/types';
 import { FIGURES, valueIn } from './figures';
@@ -25,16 +25,15 @@ const failed = (run: RunData) =>
   run.outages.length > 0 ||
   FIGURES.some((figure) => figure.bad && valueIn(run, figure) > 0);
 
-const answerOf = (run: RunData) => (scenarioOf(run).answer ? run.headline[0] : undefined);
+/** Without a leading "Yes:", which answers the title and may be wrong for a changed run. */
+const answerOf = (run: RunData) =>
+  scenarioOf(run).answer ? run.headline[0]?.replace(/^(Yes|No)[:,.] /, '') : undefined;
 
 function outcome(run: RunData): string {
   if (!run.result.hash && !run.violation)
     return `This run is unfinished: it ends at ${instant(run.endNs)}.`;
-  const held = run.result.checks.filter((check) => check.verdict === 'holds');
-  const fallback = `${held.length} of ${count(run.result.checks.length, 'check')} held`;
-  return sentence(
-    answerOf(run) ?? (run.violation?.detail || run.headline[0]?.split(';')[0] || fallback),
-  );
+  const told = run.violation?.detail || run.headline[0] || 'No check was violated';
+  return sentence(answerOf(run) ?? told.split(';')[0]);
 }
 
 function verdictContrast({ violation: a }: RunData, { violation: b }: RunData): string | null {

@@ -123,3 +123,12 @@ export function premiseOf(a: Run, b: Run): string | null {
   if (changes.length > 3) return added && `With ${changes.length} changes`;
   return changes.length ? `With ${list(changes).replace(/ (on|off)( and \S+ \1)$/, '$2')}` : null;
 }
+
+/** What the scenario's lab varies: the values for each path. */
+export function matrixOf(run: RunData): Record<string, unknown[]> {
+  const { matrix, systems } = scenarioOf(run) as {
+    matrix?: Record<string, unknown[]>;
+    systems?: { name: string }[];
+  };
+  return { ...(systems && { system: systems.map(({ name }) => name) }), ...matrix };
+}

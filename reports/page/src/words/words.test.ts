@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { sampleMessages, sampleRun } from '../../tests/sample-run';
 import { MS } from '../base/span';
 import type { Run, Violation } from '../engine/types';
+import { causesOf } from './causes';
 import { emphasis, headlineOf } from './headline';
 import { changeWords, premiseOf } from './premise';
 import { textMatcher } from './search';
@@ -80,5 +81,21 @@ test('a search for n1 does not find n12', () => {
   expect(['n1: request_vote', 'n12: request_vote'].map(textMatcher('VOTE n1'))).toEqual([
     true,
     false,
+  ]);
+});
+
+test('a headline has only the first clause of a long witness', () => {
+  const detail = 'a read was stale; client1: write key 1; client2: read key 1';
+  expect(headline(sampleRun({ violation: { ...violation(MS), detail } }))).toBe(
+    'A read was stale.',
+  );
+});
+
+test('a story adds an election that its causes omit, and marks it as context', () => {
+  const causes = [{ timeNs: 9, node: 0, text: 'violated', messages: [] }];
+  const story = [5, 12].map((timeNs) => ({ timeNs, text: 'n3 becomes leader' }));
+  expect(causesOf(sampleRun({ story, violation: { ...violation(9), causes } }))).toMatchObject([
+    { text: 'n3 becomes leader (context)' },
+    ...causes,
   ]);
 });

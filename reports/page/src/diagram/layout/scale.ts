@@ -5,6 +5,7 @@ import { clamp, contains, lengthNs, MS } from '../../base/span';
 import type { Line, Span } from '../../engine/types';
 
 export interface Scale {
+  even: boolean;
   view: Span;
   /** The pixels of the view's two ends. */
   start: number;
@@ -48,7 +49,7 @@ export function trueScale(view: Span, start: number, end: number): Scale {
       .map((i) => (first + i) * stepNs)
       .map((timeNs) => ({ timeNs, text: instant(timeNs, stepNs) }));
   }
-  return { ...through([view.fromNs, view.untilNs], [start, end]), ticks };
+  return { ...through([view.fromNs, view.untilNs], [start, end]), ticks, even: false };
 }
 
 /**
@@ -88,5 +89,5 @@ export function evenScale(
     }
     return chosen;
   }
-  return { ...scale, ticks };
+  return { ...scale, ticks, even: true };
 }

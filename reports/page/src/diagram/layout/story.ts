@@ -2,14 +2,13 @@
 import { groupBy, sum } from '../../base/collections';
 import { contains, MS } from '../../base/span';
 import type { Cause, RunData, Span } from '../../engine/types';
+import { causesOf } from '../../words/causes';
 import { textWidth } from '../surface/surface';
 import type { Room } from './scale';
 
 export const STORY_LINE = 17;
 export const STORY_TYPE = 13;
 const STEP_GAP = 13;
-
-export const causesOf = (run: RunData): Cause[] => run.violation?.causes ?? [];
 
 /** The times of the causes, and of the sending of their messages. */
 export const storyMoments = (run: RunData): number[] =>

@@ -51,7 +51,8 @@ function choose(scene: Scene): { chosen: number[]; omitted: boolean } {
     return { chosen: [], omitted: true };
 
   const matches = messageMatcher(run, query);
-  const length = (scale.end - scale.start) * (query ? 4 : 1);
+  // Even time compresses idle seconds, whose messages would merge into blocks.
+  const length = (scale.end - scale.start) * (query ? 4 : scale.even ? 0.25 : 1);
   const byType: (number[] | null)[] = [];
   for (let i = first; i < end; i++) {
     const from = laneOf[messages.from[i]];

@@ -22,7 +22,11 @@ function annotate(pen: Pen, scene: Scene, timeNs: number, text: string, type: Ty
   if (scene.vertical) {
     return (
       !scene.steps.length &&
-      pen.label(text, [along + 9, scene.far], { ...type, size: 10, align: 'end' })
+      pen.label(text, [along + (along > scene.scale.end - 10 ? -9 : 9), scene.far], {
+        ...type,
+        size: 10,
+        align: 'end',
+      })
     );
   }
   const row = scene.near - 11;

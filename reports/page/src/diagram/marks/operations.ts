@@ -6,6 +6,8 @@ import type { Paint, Type } from '../surface/surface';
 import { bar, barThickness, labelBar, type Pen, type Scene, visible } from './scene';
 
 const BIN_PIXELS = 4;
+/** Up to so many operations on a lane, a short box has its text beside it. */
+const LABELS_MAX = 6;
 
 const PAINTS = {
   succeeded: { fill: 'success' },
@@ -42,7 +44,10 @@ function drawBoxes(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operati
     pen.marks.add(outcome);
     const type: Type = { colour: outcome === 'succeeded' ? 'text' : 'failure', size: 10 };
     const inside: Type = operation.stale ? { ...type, colour: 'background' } : type;
-    labelBar(pen, scene, box, [operation.text, operation.name], inside, type);
+    if (scene.vertical || box[2] > 40)
+      labelBar(pen, scene, box, [operation.text, operation.name], inside, type);
+    else if (operations.length <= LABELS_MAX && box[0] >= scene.scale.start)
+      pen.label(operation.text, [box[0] + box[2] + 4, lane.centre], { ...type, halo: true });
   }
 }
 

@@ -107,10 +107,12 @@ export function labelBar(
   inside: Type,
   beside: Type,
 ) {
-  const start = Math.max(from, scene.scale.start);
-  const room = scene.vertical ? scene.pitch - thickness - 4 : length - 12;
+  let start = Math.max(from, scene.scale.start);
+  const ring = scene.scale.pixel(scene.run.violation?.timeNs ?? -Infinity);
+  if (!scene.vertical && ring > start - 6 && ring < start + 40) start = ring + 6;
+  const room = scene.vertical ? scene.pitch - thickness - 4 : from + length - start - 12;
   const text = texts.find((each) => textWidth(each, inside.size) <= room);
-  if (!text || length < 12) return;
+  if (!text || (scene.vertical && length < 6)) return;
   if (scene.vertical) pen.label(text, [start + 8, edge + thickness + 4], { ...beside, halo: true });
   else pen.label(text, [start + 6, edge + thickness / 2 + 0.5], inside);
 }

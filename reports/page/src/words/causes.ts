@@ -1,0 +1,29 @@
+// The steps of a violation's story.
+//
+// The causes are what happened before the violation at the node that showed it. That can omit
+// what a reader needs: the producer of a lost record never hears of the election that lost it. So
+// the story adds the timeline and the operations as context, each if it is short.
+import { memoize } from '../base/collections';
+import type { Cause, RunData } from '../engine/types';
+
+const TIMELINE_MAX = 30;
+const OPERATIONS_MAX = 8;
+
+/** In order of time, with the violation last. */
+export const causesOf = memoize((run: RunData): Cause[] => {
+  if (!run.violation) return [];
+  const { causes, timeNs } = run.violation;
+  const told = new Set(causes.map((cause) => cause.timeNs));
+  const timeline = run.story.filter((line) => line.timeNs < timeNs);
+  const operations = run.operations.filter(({ invokeNs }) => invokeNs < timeNs);
+  const requests = (operations.length <= OPERATIONS_MAX ? operations : []).map(
+    ({ invokeNs, client, text }) => ({
+      timeNs: invokeNs,
+      text: `${run.nodes[client].name}: ${text}`,
+    }),
+  );
+  const context = [...(timeline.length <= TIMELINE_MAX ? timeline : []), ...requests]
+    .filter((line) => !told.has(line.timeNs))
+    .map((line) => ({ ...line, text: `${line.text} (context)`, node: -1, messages: [] }));
+  return [...context, ...causes].sort((a, b) => a.timeNs - b.timeNs);
+});
