@@ -12,6 +12,7 @@ static void rebalance(enum kafka_assignor assignor, uint32_t count, uint32_t par
 {
     for (uint32_t i = 0; i < count; i++) {
         members[i].id = i;
+        members[i].subscription.supported = 1u << assignor;
         members[i].subscription.count = partitions;
         members[i].subscription.owned = members[i].assigned;
     }
@@ -81,13 +82,15 @@ Test(assignors, share_each_topic_among_its_own_subscribers)
     cr_expect_eq(members[2].assigned.words[0], 0xf);
 }
 
-Test(assignors, are_named_as_in_kafka)
+Test(assignors, are_named_and_chosen_as_in_kafka)
 {
-    cr_expect_eq(kafka_assignor_named(""), KAFKA_RANGE);
-    cr_expect_eq(
-        kafka_assignor_named("org.apache.kafka.clients.consumer.CooperativeStickyAssignor"),
-        KAFKA_COOPERATIVE_STICKY);
-    cr_expect_eq(kafka_assignor_named("RangeAssignor, CooperativeStickyAssignor"), KAFKA_RANGE);
-    cr_expect_eq(kafka_assignor_named("cooperative-sticky,range"), KAFKA_STICKY);
-    cr_expect_eq(kafka_assignor_named("range,fair"), KAFKA_ASSIGNORS);
+    cr_expect(kafka_parse_strategy(&members[0].subscription, ""));
+    cr_expect(kafka_parse_strategy(&members[1].subscription, "RangeAssignor, cooperative-sticky"));
+    cr_expect(kafka_parse_strategy(&members[2].subscription,
+                                   "org.apache.kafka.clients.consumer.CooperativeStickyAssignor"));
+    cr_expect_not(kafka_parse_strategy(&members[3].subscription, "range,fair"));
+    cr_expect_eq(kafka_choose_assignor(members, 2), KAFKA_RANGE);
+    cr_expect_eq(kafka_choose_assignor(members, 3), KAFKA_COOPERATIVE_STICKY);
+    cr_expect_not(kafka_is_cooperative(&members[1].subscription));
+    cr_expect(kafka_is_cooperative(&members[2].subscription));
 }

@@ -124,6 +124,17 @@ static const struct sim_figure read_figures[] = {
     [READ_GAP] = {"read_gap", "longest time in which consumers got nothing of a partition", true},
     [DELAY_MAX] = {"delay_max", "longest time from the sending of a record to a poll of it", true}};
 
+static bool covers_topic(const struct kafka_group *g, const struct kafka_subscription *topic)
+{
+    uint32_t assigned = 0;
+    for (uint32_t i = 0; i < g->count; i++) {
+        if (g->members[i].subscription.first == topic->first) {
+            assigned += kafka_partitions_count(g->members[i].assigned);
+        }
+    }
+    return assigned == topic->count;
+}
+
 /* Does the current coordinator have the member, with its final assignment? */
 static bool is_stable(struct kafka_ledger *l, const struct kafka_member *member)
 {
@@ -132,7 +143,8 @@ static bool is_stable(struct kafka_ledger *l, const struct kafka_member *member)
         for (uint32_t i = 0; j && i < j->group_count; i++) {
             const struct kafka_group *g = &j->groups[i];
             if (kafka_group_member(g, member->id)) {
-                return g->state == KAFKA_GROUP_STABLE && g->generation == member->generation;
+                return g->state == KAFKA_GROUP_STABLE && g->generation == member->generation &&
+                       covers_topic(g, &member->subscription);
             }
         }
     }

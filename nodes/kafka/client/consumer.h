@@ -63,7 +63,8 @@ extern const char *const kafka_remote_assignors[];
     KAFKA_CHOICE_SETTING("group.protocol", kafka_group_protocols, 0, \
         "consumer: the coordinator assigns, and no rebalance stops the whole group (KIP-848)"), \
     KAFKA_NAME_SETTING("partition.assignment.strategy", \
-        "classic: range (default), roundrobin, sticky, cooperative-sticky, or their classes"), \
+        "classic: a list of range, roundrobin, sticky, cooperative-sticky, or their classes; " \
+        "by default the first and the last"), \
     KAFKA_CHOICE_SETTING("group.remote.assignor", kafka_remote_assignors, 0, \
         "the coordinator's assignor, with group.protocol=consumer"), \
     KAFKA_NUMBER("session.timeout.ms", 45000, 1, \

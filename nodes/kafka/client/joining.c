@@ -45,7 +45,7 @@ static void take_consumer_heartbeat(struct kafka_member *m, struct kafka_in *in)
 static void send_join(struct kafka_member *m, struct sim_env *env)
 {
     struct kafka_subscription s = m->subscription;
-    if (s.assignor < KAFKA_STICKY) { /* The others do not look at the last assignment. */
+    if (s.supported >> KAFKA_STICKY == 0) { /* Only sticky ones look at the last assignment. */
         s.owned = (struct kafka_partitions){{0}};
         s.generation = -1;
     }
@@ -65,7 +65,7 @@ static void send_sync(struct kafka_member *m, struct sim_env *env, struct kafka_
         list[count].id = kafka_take64(in);
         list[count++].subscription = kafka_take_subscription(in);
     }
-    kafka_run_assignor((enum kafka_assignor)m->subscription.assignor, list, count);
+    kafka_run_assignor(kafka_choose_assignor(list, count), list, count);
     struct kafka_out out = kafka_message_new(env, count * (8 + KAFKA_PARTITIONS_BYTES));
     for (uint32_t i = 0; i < count; i++) {
         kafka_put64(&out, list[i].id);

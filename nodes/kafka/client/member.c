@@ -177,7 +177,7 @@ void kafka_member_poll(struct kafka_consumer *c, struct sim_env *env)
     if (m->has_target && !review_positions(c, env).last_commit) {
         apply_target(c, env);
     }
-    if (m->rejoins && m->subscription.assignor != KAFKA_COOPERATIVE_STICKY) {
+    if (m->rejoins && !kafka_is_cooperative(&m->subscription)) {
         (void)revoke_except(c, env, &none);
         set_joined(c, env, false);
     }
@@ -302,8 +302,7 @@ void kafka_member_boot(struct kafka_consumer *c, struct sim_env *env)
     s->session_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_SESSION);
     s->rebalance_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_POLL_INTERVAL);
     s->instance = *instance ? sim_hash_name(name) : 0;
-    s->assignor =
-        kafka_assignor_named(sim_setting_text(env, c->settings + KAFKA_CONSUMER_STRATEGY));
+    (void)kafka_parse_strategy(s, sim_setting_text(env, c->settings + KAFKA_CONSUMER_STRATEGY));
     if (m->reconciles) {
         s->assignor =
             consumer_setting(c, env, KAFKA_CONSUMER_REMOTE_ASSIGNOR) ? KAFKA_RANGE : KAFKA_STICKY;

@@ -81,12 +81,12 @@ static void review_assignor(const struct sim_plan *plan, const struct sim_plan_n
 {
     const char *setting = "partition.assignment.strategy";
     const int64_t text = kafka_value(node, setting);
-    const enum kafka_assignor assignor = kafka_assignor_named(text >= 0 ? plan->texts[text] : "");
-    if (assignor == KAFKA_ASSIGNORS) {
+    struct kafka_subscription s = {0};
+    if (!kafka_parse_strategy(&s, text >= 0 ? plan->texts[text] : "")) {
         kafka_refuse(review, setting,
                      "ClassNotFoundException: expected range, roundrobin, sticky, "
                      "cooperative-sticky, or a class such as CooperativeStickyAssignor");
-    } else if (assignor == KAFKA_COOPERATIVE_STICKY &&
+    } else if (s.assignor == KAFKA_COOPERATIVE_STICKY &&
                kafka_release(kafka_value(node, "kafka.version")) < 204) {
         kafka_refuse(review, setting,
                      "ClassNotFoundException: the cooperative assignor needs Kafka 2.4");

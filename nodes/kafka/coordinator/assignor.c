@@ -72,7 +72,7 @@ static struct kafka_assignee *least_loaded(struct kafka_assignee *members, uint3
     return least;
 }
 
-/* Owners keep partitions up to their quota. Returns those that change their owner. */
+/* Owners keep partitions up to their quota. Returns those that an owner must revoke first. */
 static struct kafka_partitions assign_sticky(struct kafka_assignee *members, uint32_t count,
                                              uint32_t partitions)
 {
@@ -87,7 +87,7 @@ static struct kafka_partitions assign_sticky(struct kafka_assignee *members, uin
             spare -= load == quota;
             kafka_partitions_add(&owner->assigned, p);
             kafka_partitions_add(&kept, p);
-        } else if (owner) {
+        } else if (owner && kafka_is_cooperative(&owner->subscription)) {
             kafka_partitions_add(&moved, p);
         }
     }
@@ -151,6 +151,24 @@ void kafka_run_assignor(enum kafka_assignor assignor, struct kafka_assignee *mem
     }
 }
 
+enum kafka_assignor kafka_choose_assignor(const struct kafka_assignee *members, uint32_t count)
+{
+    enum kafka_assignor chosen = KAFKA_RANGE;
+    int64_t most = -1;
+    for (uint32_t assignor = 0; assignor < KAFKA_ASSIGNORS; assignor++) {
+        int64_t votes = 0;
+        for (uint32_t m = 0; m < count && votes >= 0; m++) {
+            const struct kafka_subscription *s = &members[m].subscription;
+            votes = s->supported >> assignor & 1 ? votes + (s->assignor == assignor) : -1;
+        }
+        if (votes > most) {
+            most = votes;
+            chosen = (enum kafka_assignor)assignor;
+        }
+    }
+    return chosen;
+}
+
 /* ---- Names --------------------------------------------------------------------------------- */
 
 static enum kafka_assignor find_assignor(const char *name, size_t length)
@@ -169,22 +187,19 @@ static enum kafka_assignor find_assignor(const char *name, size_t length)
     return KAFKA_ASSIGNORS;
 }
 
-enum kafka_assignor kafka_assignor_named(const char *strategy)
+bool kafka_parse_strategy(struct kafka_subscription *s, const char *strategy)
 {
-    enum kafka_assignor chosen = KAFKA_RANGE;
-    for (bool first = true; *strategy; first = false) {
+    s->supported = 0;
+    for (strategy = *strategy ? strategy : "range,cooperative-sticky"; *strategy;) {
         strategy += strncmp(strategy, PACKAGE, strlen(PACKAGE)) == 0 ? strlen(PACKAGE) : 0;
         const size_t length = strcspn(strategy, ", ");
         const enum kafka_assignor next = find_assignor(strategy, length);
         if (next == KAFKA_ASSIGNORS) {
-            return next;
+            return false;
         }
-        if (first) {
-            chosen = next;
-        } else if (chosen == KAFKA_COOPERATIVE_STICKY && next != chosen) {
-            chosen = KAFKA_STICKY;
-        }
+        s->assignor = s->supported ? s->assignor : (uint32_t)next;
+        s->supported |= 1u << next;
         strategy += length + strspn(strategy + length, ", ");
     }
-    return chosen;
+    return true;
 }

@@ -43,7 +43,8 @@ struct kafka_subscription { /* What a member tells its group. */
     uint32_t session_ms;
     uint32_t rebalance_ms; /* max.poll.interval.ms */
     uint64_t instance;     /* Hash of its group.instance.id; 0: none. */
-    uint32_t assignor;     /* enum kafka_assignor */
+    uint32_t assignor;     /* enum kafka_assignor: the one that it prefers, */
+    uint32_t supported;    /* and a bit for each that it has. */
     uint32_t first;        /* The topic: its first partition over all topics, */
     uint32_t count;        /* and the number of its partitions. */
     int32_t generation;    /* In which it was assigned `owned`; the newer of two claims counts. */
@@ -60,9 +61,18 @@ struct kafka_assignee {
 void kafka_run_assignor(enum kafka_assignor assignor, struct kafka_assignee *members,
                         uint32_t count);
 
-/* The assignor that a partition.assignment.strategy selects. That is a list of Java classes, with
- * or without their package, or of protocol names such as "roundrobin". The first one counts, and
- * it is cooperative only if all are. KAFKA_ASSIGNORS: a name is unknown. */
-enum kafka_assignor kafka_assignor_named(const char *strategy);
+/* The assignor that most members prefer, among those that all of them have. */
+enum kafka_assignor kafka_choose_assignor(const struct kafka_assignee *members, uint32_t count);
+
+/* Set `assignor` and `supported` from a partition.assignment.strategy: a list of Java classes, with
+ * or without their package, or of protocol names such as "roundrobin". "" is Kafka's default. False
+ * if a name is unknown. */
+bool kafka_parse_strategy(struct kafka_subscription *s, const char *strategy);
+
+/* A member keeps its partitions during a rebalance only if all its assignors allow that. */
+static inline bool kafka_is_cooperative(const struct kafka_subscription *s)
+{
+    return s->supported == 1u << KAFKA_COOPERATIVE_STICKY;
+}
 
 #endif

@@ -93,6 +93,15 @@ static bool keeps_generation(const struct kafka_group *g, const struct kafka_gro
             (g->state == KAFKA_GROUP_STABLE && m != g->members));
 }
 
+static bool has_common_assignor(const struct kafka_group *g, const struct kafka_subscription *s)
+{
+    uint32_t common = s->supported;
+    for (uint32_t i = 0; i < g->count; i++) {
+        common &= g->members[i].subscription.supported;
+    }
+    return common != 0;
+}
+
 int kafka_classic_join(const struct kafka_context *x, struct kafka_group *g,
                        struct kafka_call *call)
 {
@@ -102,7 +111,7 @@ int kafka_classic_join(const struct kafka_context *x, struct kafka_group *g,
         s.session_ms > sim_setting(x->env, KAFKA_SET_SESSION_MAX)) {
         return KAFKA_INVALID_SESSION_TIMEOUT;
     }
-    if (g->count > 0 && (g->reconciles || g->members->subscription.assignor != s.assignor)) {
+    if (g->count > 0 && (g->reconciles || !has_common_assignor(g, &s))) {
         return KAFKA_INCONSISTENT_GROUP_PROTOCOL;
     }
     if (!m && call->keyed.epoch >= 0) {

@@ -61,7 +61,7 @@ void kafka_put_subscription(struct kafka_out *out, const struct kafka_subscripti
     kafka_put32(out, (int32_t)s->session_ms);
     kafka_put32(out, (int32_t)s->rebalance_ms);
     kafka_put64(out, (int64_t)s->instance);
-    kafka_put32(out, (int32_t)s->assignor);
+    kafka_put32(out, (int32_t)(s->supported << 8 | s->assignor));
     kafka_put32(out, (int32_t)s->first);
     kafka_put32(out, (int32_t)s->count);
     kafka_put32(out, s->generation);
@@ -74,7 +74,9 @@ struct kafka_subscription kafka_take_subscription(struct kafka_in *in)
     s.session_ms = (uint32_t)kafka_take32(in);
     s.rebalance_ms = (uint32_t)kafka_take32(in);
     s.instance = (uint64_t)kafka_take64(in);
-    s.assignor = (uint32_t)kafka_take32(in);
+    const uint32_t assignors = (uint32_t)kafka_take32(in);
+    s.assignor = assignors & 0xff;
+    s.supported = assignors >> 8;
     s.first = (uint32_t)kafka_take32(in);
     s.count = (uint32_t)kafka_take32(in);
     s.generation = kafka_take32(in);

@@ -19,7 +19,7 @@ static void set_offset(const struct kafka_context *x, struct kafka_group *g, uin
     g->offset_count += i == g->offset_count;
     g->offsets[i] =
         (struct kafka_committed_offset){partition, offset, producer, sim_monotonic_ns(x->env)};
-    if (producer < 0 && offset >= 0) {
+    if (producer < 0 && offset >= 0 && partition < x->b->image.partition_count) {
         sim_observe(x->env, SIM_NOBODY,
                     &(struct kafka_observation){.what = KAFKA_SAW_COMMIT,
                                                 .group = g->id,
