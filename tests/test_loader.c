@@ -180,9 +180,9 @@ Test(loader, tells_the_checks_of_groups_apart)
     static const struct {
         struct sim_plan_check check;
         const char *name;
-    } rows[] = {{{0, SIM_CHECK_CRASH_FREE, SIM_HOLDS, 0, 0}, "e.crash_free"},
-                {{1, SIM_CHECK_ELECTION_SAFETY, SIM_HOLDS, 0, 0}, "a.election_safety"},
-                {{2, SIM_CHECK_ELECTION_SAFETY, SIM_VIOLATED, 0, 0}, "b.election_safety"}};
+    } rows[] = {{{0, SIM_CHECK_CRASH_FREE, SIM_HOLDS}, "e.crash_free"},
+                {{1, SIM_CHECK_ELECTION_SAFETY, SIM_HOLDS}, "a.election_safety"},
+                {{2, SIM_CHECK_ELECTION_SAFETY, SIM_VIOLATED}, "b.election_safety"}};
     cr_assert_eq(s.plan.check_count, 3);
     for (uint32_t i = 0; i < 3; i++) {
         const struct sim_plan_check *c = &s.plan.checks[i];

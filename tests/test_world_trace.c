@@ -1,5 +1,6 @@
 /* The trace and the metrics of a world: they are complete, and inactive nodes and faults do not
  * change them. */
+#include "sim/base/histogram.h"
 #include "tests/only_check.h"
 #include "tests/plans.h"
 
