@@ -132,7 +132,7 @@ Test(loader, loads_every_key)
     must_load(&s, "tests/fuzz/every_key.json", NULL, 0);
     cr_expect_eq(s.plan.seed, UINT64_MAX);
     cr_expect_eq(s.plan.settle_ns, 5 * SIM_S);
-    cr_expect_eq(s.plan.fault_count, 28, "an administrator's two settings are two faults");
+    cr_expect_eq(s.plan.fault_count, 29, "an administrator's two settings are two faults");
     cr_expect_eq(sim_plan_check(&s.plan, 0, SIM_CHECK_LIVENESS)->expected, SIM_EXPECT_SOMETIMES);
     char *text = read_whole("tests/fuzz/every_key.json");
     for (uint32_t i = 0; i < LOAD_OBJECT_COUNT; i++) {

@@ -87,7 +87,7 @@ Test(write, is_the_inverse_of_loading_for_several_groups)
     must_parse(&s,
                HEAD "\"topology\": {\"zones\": [\"x\", \"y\"]}, \"nodes\": [{\"kind\": \"raft\", "
                     "\"name\": \"a\", \"zone\": \"x\"}, {\"kind\": \"raft\", \"name\": \"b\", "
-                    "\"zone\": \"y\"}], \"clients\": [{\"target\": \"a\", \"zone\": \"y\"}], "
+                    "\"zone\": \"y\"}], \"clients\": [{\"target\": \"b\", \"zone\": \"y\"}], "
                     "\"expect\": {\"b.write_outage_max\": \"<= 1.5s\", \"zone:y.acked\": 0}}");
     expect_same("bounds", s);
 }

@@ -513,3 +513,32 @@ bool load_group(struct load *l, const struct json_at *at, uint32_t *group)
     }
     return false;
 }
+
+void load_number_texts(struct sim_plan *plan)
+{
+    char *unused[SIM_TEXTS_MAX];
+    uint32_t numbers[SIM_TEXTS_MAX];
+    const uint32_t count = plan->text_count;
+    for (uint32_t i = 0; i < count; i++) {
+        unused[i] = plan->texts[i];
+    }
+    plan->text_count = 0;
+    for (uint32_t n = 0; n < plan->node_count; n++) {
+        struct sim_plan_node *node = &plan->nodes[n];
+        for (uint32_t i = 0; node->kind && i < node->kind->setting_count; i++) {
+            const int64_t old = node->settings[i].low;
+            if (node->kind->settings[i].type != SIM_SETTING_TEXT || old < 0 || old >= count) {
+                continue;
+            }
+            if (unused[old]) {
+                numbers[old] = plan->text_count;
+                plan->texts[plan->text_count++] = unused[old];
+                unused[old] = NULL;
+            }
+            node->settings[i] = (struct sim_value){numbers[old], numbers[old]};
+        }
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        free(unused[i]);
+    }
+}
