@@ -17,11 +17,13 @@ static const char identity[] =
     "from (select assignment from %s.scenario_set order by position)), '') "
     "|| coalesce((select group_concat(digest) from %s.plugin), '') from %s.recording r, %s.sweep s";
 
+/* SIGKILL comes from outside, so a run that it ended says nothing of its seed. */
 static const char conflict[] =
     "select printf('seed %u: %s has the hash %s, an earlier part %s. "
     "The same run went differently on two machines', "
     "p.seed, ?, coalesce(p.hash, 'none'), coalesce(r.hash, 'none')) from part.run p "
-    "join main.run r on r.seed = p.seed where p.hash is not r.hash limit 1";
+    "join main.run r on r.seed = p.seed where p.hash is not r.hash "
+"and p.signal is not 9 and r.signal is not 9 limit 1";
 
 static enum sim_status fail(sqlite3 *db, const char *file, char *error, size_t error_bytes)
 {
@@ -114,7 +116,8 @@ static enum sim_status add_part(sqlite3 *db, const char *file, char *error, size
     enum sim_status status = compare_part(db, file, error, error_bytes);
     if (status == SIM_OK &&
         !execute(db, "begin;"
-                     "insert or ignore into run select * from part.run;"
+                     "delete from run where signal = 9 and seed in (select seed from part.run);"
+"insert or ignore into run select * from part.run;"
                      "insert or ignore into verdict select * from part.verdict;"
                      "insert or ignore into measured select * from part.measured;"
                      "commit")) {

@@ -64,3 +64,19 @@ Test(bounds, the_recording_of_a_lab_counts_zeros)
     EXPECT_EXIT(0, "lab" FILE_ "--vary duration=3s --seeds 1..3 --out $D/lab.db");
     shell("[ $(sqlite3 $D/lab.db \"select count(*) from cells where metric = 'crashes'\") = 3 ]");
 }
+
+Test(bounds, a_start_that_a_fault_holds_up_is_an_outage)
+{
+    EXPECT_EXIT(0, "run" FILE_ DEAD "--set faults[0].for=9s --set 'expect.write_outage_max=> 9s'");
+}
+
+Test(bounds, a_run_that_was_cut_short_is_unmeasured)
+{
+    EXPECT_EXIT(1, "lab" FILE_ "--vary max_events=2000 --seeds 1..2 --set 'expect_over_seeds.write_outage_max.max=<= 1s'", "unmeasured in 2 seeds");
+}
+
+Test(bounds, a_lab_refuses_axes_without_effect)
+{
+    EXPECT_EXIT(2, "lab" FILE_ "--vary seed=1,2", "is set by --seeds");
+    EXPECT_EXIT(2, "lab" FILE_ "--vary duration=7s --vary duration=8s", "is varied twice");
+}

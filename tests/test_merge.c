@@ -113,3 +113,12 @@ Test(merge, does_not_replace_a_lab)
     EXPECT_EXIT(2, "merge $D/lab.db $D/0.db", "has 2 runs that no part has");
     EXPECT_EXIT(2, "merge $D/all.db $D/lab.db", "holds a lab");
 }
+
+Test(merge, takes_the_repetition_of_a_killed_run)
+{
+    EXPECT_EXIT(0, SWEEP "--shard 0/2 --out $D/0.db");
+    EXPECT_EXIT(2, SWEEP "--shard 1/2 --out $D/0.db", "holds another part");
+    EXPECT_EXIT(0, SWEEP "--out $D/whole.db");
+    shell("sqlite3 $D/0.db 'update run set hash = null, signal = 9, met = 0 where seed = 2'");
+    EXPECT_EXIT(0, "merge $D/all.db $D/0.db $D/whole.db", "0 failed");
+}

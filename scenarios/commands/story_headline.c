@@ -122,7 +122,7 @@ static bool print_late_start(const struct sim_plan *plan, const struct sim_metri
         m->first_leader_ns < plan->duration_ns && m->first_leader_ns >= SIM_S &&
         (m->first_fault_ns < m->first_leader_ns || m->first_leader_ns > plan->duration_ns / 4);
     if (late) {
-        fprintf(stream, "The first leader was elected only after %s; outages count from then.\n",
+        fprintf(stream, "The first leader was elected only after %s.\n",
                 story_time(m->first_leader_ns, text));
     }
     return late;

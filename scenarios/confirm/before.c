@@ -3,6 +3,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "scenarios/commands/result_json.h"
 #include "scenarios/commands/shell_word.h"
@@ -12,11 +16,26 @@
 const char *const confirm_kind_names[CONFIRM_KIND_COUNT] = {"itself", "other_chance", "other_times",
                                                             "shrunk"};
 
+/* Run a line of the shell, with its stdout in `output` unless that is NULL. The child ends if this
+ * process does. Returns whether it succeeded. */
+static bool run_line(const char *line, FILE *output)
+{
+    int status = -1;
+    const pid_t child = fork();
+    if (child == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
+        (void)dup2(output ? fileno(output) : STDOUT_FILENO, STDOUT_FILENO);
+        (void)execl("/bin/sh", "sh", "-c", line, (char *)NULL);
+        _exit(127);
+    }
+    return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+}
+
 /* "PROGRAM COMMAND FILE --seed N --set ..." */
 static void put_command(const struct before *before, const char *command, FILE *stream)
 {
     char word[SHELL_WORD_MAX];
-    fprintf(stream, "%s %s", shell_word(before->program, word), command);
+    fprintf(stream, "exec %s %s", shell_word(before->program, word), command);
     fprintf(stream, " %s --seed %" PRIu64, shell_word(before->file, word), before->seed);
     fputs(scenario_trusted ? " --trust" : "", stream);
     for (size_t i = 0; i < before->set_count; i++) {
@@ -43,12 +62,14 @@ static cJSON *ask(const struct before *before, const char *command, const struct
                 shell_word(failure->check, word), failure->at_ns, before->futures);
     }
     fputs(" 2>/dev/null", stream);
-    FILE *pipe = fclose(stream) == 0 ? popen(line, "r") : NULL;
-    if (pipe) {
-        (void)!fread(answer, 1, ANSWER_MAX - 1, pipe);
-        (void)pclose(pipe);
-    }
-    cJSON *object = cJSON_Parse(answer);
+    FILE *output = fclose(stream) == 0 ? tmpfile() : NULL;
+if (output) {
+(void)run_line(line, output);
+rewind(output);
+(void)!fread(answer, 1, ANSWER_MAX - 1, output);
+(void)fclose(output);
+}
+cJSON *object = cJSON_Parse(answer);
     free(answer);
     free(line);
     return object;
@@ -109,7 +130,7 @@ bool before_shrink(const struct before *before, const char *check, const char *f
     put_command(before, "shrink", stream);
     fprintf(stream, " --check %s --budget %d --out %s >/dev/null 2>&1", shell_word(check, word),
             SHRINK_STEPS, file);
-    const bool shrunk = fclose(stream) == 0 && system(line) == 0;
+    const bool shrunk = fclose(stream) == 0 && run_line(line, NULL);
     free(line);
     return shrunk;
 }

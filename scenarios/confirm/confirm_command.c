@@ -75,6 +75,17 @@ static void take_bugs(struct sim_plan *plan, const struct sim_plan *present)
     }
 }
 
+/* The shrunk scenario has other clients and faults, so only a fix of the nodes applies to it. */
+static bool fits_shrunk(const struct option_list *fix)
+{
+    for (size_t i = 0; i < fix->count; i++) {
+        if (!strstr(fix->items[i], "].config") && !strstr(fix->items[i], "].bugs")) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Load the shrunk scenario with those of --set that configure nodes, because they may be the fix.
  */
 static bool load_shrunk(const struct confirm_words *w, const char *file, struct scenario *scenario)
@@ -204,7 +215,7 @@ static void print_report(const struct failure *failure, const struct confirm_cou
 {
     char when[32];
     const struct confirm_count all = sum_of(now);
-    printf("%s was violated at %s. Runs that violate it:\n", failure->check,
+    printf("%s %s violated at %s. Runs that violate it:\n", failure->check, failure->recorded ? "was" : "is said to be",
            story_time(failure->at_ns, when));
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         if (now[kind].runs > 0) {
@@ -229,7 +240,9 @@ static void print_report(const struct failure *failure, const struct confirm_cou
         printf("Not fixed.\n");
     } else if (all.violated > 0) {
         printf("Moved, not fixed: the run itself passes, near ones do not.\n");
-    } else if (all.untested == all.runs) {
+    } else if (!failure->recorded) {
+printf("Not known: no run violates it, but the failure itself was never seen. Give its recording, or --before PROGRAM.\n");
+} else if (all.untested == all.runs) {
         printf("Not known: no run could have violated it.\n");
     } else {
         printf(
@@ -291,10 +304,12 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
     if (confirm_run(&runner, &request, now)) {
         if (before->program) {
             before_count_futures(before, failure);
+}
+if (before->program && (!recorded || fits_shrunk(&w->sets))) {
             judge_shrunk(w, &scenario->plan, before, failure, &now[CONFIRM_SHRUNK]);
         }
         const struct confirm_count all = sum_of(now);
-        code = all.violated > 0 || all.untested == all.runs ? EXIT_UNMET : EXIT_MET;
+        code = all.violated > 0 || all.untested == all.runs || !failure->recorded ? EXIT_UNMET : EXIT_MET;
         if (!w->json) {
             print_report(failure, now, parts);
         } else if (!print_json(failure, now, parts)) {

@@ -123,6 +123,20 @@ static bool add_scenario_axes(const struct scenario *scenario, struct scenario_a
     return good;
 }
 
+/* False, after a message, if the values of an axis would be overridden. */
+static bool has_effect(const struct scenario_axis *axes, uint32_t axis)
+{
+    const char *path = axes[axis].path;
+    const char *problem = strcmp(path, "seed") == 0 ? "is set by --seeds" : NULL;
+    for (uint32_t i = 0; i < axis; i++) {
+        problem = strcmp(axes[i].path, path) == 0 ? "is varied twice" : problem;
+    }
+    if (problem) {
+        fprintf(stderr, "fallacy lab: %s %s\n", path, problem);
+    }
+    return !problem;
+}
+
 /* The axes of --vary, and those of the scenario that --vary does not replace. */
 static bool choose_axes(const struct lab_words *words, const struct scenario *scenario,
                         struct scenario_axis *axes, uint32_t *count)
@@ -149,7 +163,12 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
             return false;
         }
     }
-    if (*count == 0) {
+    for (uint32_t i = 0; i < *count; i++) {
+if (!has_effect(axes, i)) {
+return false;
+}
+}
+if (*count == 0) {
         fprintf(stderr,
                 "fallacy lab: %s has no \"matrix\"; say what to vary: --vary "
                 "nodes[0].config.pre_vote=true,false\n",

@@ -6,7 +6,8 @@ struct sim_leadership {
     uint32_t leaders;  /* Now; several if one does not know its successor yet. */
     bool begun;        /* The group has had a leader, */
     uint64_t first_ns; /* first at this time. */
-    uint64_t since_ns; /* If there is none now: since when. */
+    uint64_t begin_ns; /* The end of its start-up; 0 if that counts as an outage. */
+uint64_t since_ns; /* If there is none now: since when. */
     uint64_t longest_ns;
     uint64_t total_ns;
 };
@@ -24,6 +25,14 @@ static void note_gap(struct sim_leadership *l, uint64_t length_ns)
     l->longest_ns = length_ns > l->longest_ns ? length_ns : l->longest_ns;
 }
 
+/* Is the time until a first leader, who is elected now, an outage and no mere start-up? */
+static bool was_held_up(const struct sim_world *world)
+{
+    const uint64_t *faults = world->metrics.faults_of_kind;
+    const bool hit = faults[SIM_FAULT_CRASH] || faults[SIM_FAULT_KILL] || faults[SIM_FAULT_PAUSE] || faults[SIM_FAULT_PARTITION];
+    return world->phase > 0 || (hit && world->now_ns - world->metrics.first_fault_ns >= SIM_S);
+}
+
 void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
 {
     struct sim_leadership *l = &world->leadership[env->plan->group];
@@ -36,9 +45,11 @@ void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
     } else {
         l->begun = true;
         l->first_ns = world->now_ns;
-        note_gap(l, world->phase > 0 ? world->now_ns : 0);
-        if (sim_leadership_begin_ns(world, env->plan->group) > 0) {
-            sim_client_service_begins(world, env->plan->group);
+        if (was_held_up(world)) {
+note_gap(l, world->now_ns);
+} else {
+l->begin_ns = world->now_ns;
+sim_client_service_begins(world, env->plan->group);
         }
     }
 }
@@ -52,8 +63,7 @@ void sim_leadership_lost(struct sim_world *world, const struct sim_env *env)
 
 uint64_t sim_leadership_begin_ns(const struct sim_world *world, uint32_t group)
 {
-    const uint64_t first_ns = world->leadership[group].first_ns;
-    return first_ns < world->plan->duration_ns ? first_ns : 0;
+    return world->leadership[group].begin_ns;
 }
 
 void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *metrics)

@@ -54,6 +54,7 @@ const char *sim_world_stalled(const struct sim_world *world);
 /* End the run now, between two calls of sim_world_run(): violated checks stay violated, and the
  * verdicts of all others are unknown. No effect after the end of a run. */
 void sim_world_cut_short(struct sim_world *world);
+bool sim_world_was_cut_short(const struct sim_world *world);
 
 /* Release the resources that nodes have outside of the world, such as processes. A run that reaches
  * its end does this itself; any other needs this call before its arena is reset. May be called
