@@ -23,7 +23,7 @@ static const char conflict[] =
     "The same run went differently on two machines', "
     "p.seed, ?, coalesce(p.hash, 'none'), coalesce(r.hash, 'none')) from part.run p "
     "join main.run r on r.seed = p.seed where p.hash is not r.hash "
-"and p.signal is not 9 and r.signal is not 9 limit 1";
+    "and p.signal is not 9 and r.signal is not 9 limit 1";
 
 static enum sim_status fail(sqlite3 *db, const char *file, char *error, size_t error_bytes)
 {
@@ -117,7 +117,7 @@ static enum sim_status add_part(sqlite3 *db, const char *file, char *error, size
     if (status == SIM_OK &&
         !execute(db, "begin;"
                      "delete from run where signal = 9 and seed in (select seed from part.run);"
-"insert or ignore into run select * from part.run;"
+                     "insert or ignore into run select * from part.run;"
                      "insert or ignore into verdict select * from part.verdict;"
                      "insert or ignore into measured select * from part.measured;"
                      "commit")) {

@@ -423,11 +423,14 @@ enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool
             topic);
         return SIM_EINVAL;
     }
-    if (strcmp(topic, "cells") != 0 && reading_number(reading, "select count(*) from cell", 0) > 0) {
-snprintf(error, error_bytes, "%s holds a lab, which keeps only measures; sweep one cell to see its %s", reading_file(reading), topic);
-return SIM_EINVAL;
-}
-if (!holds(reading, found, error, error_bytes)) {
+    if (strcmp(topic, "cells") != 0 &&
+        reading_number(reading, "select count(*) from cell", 0) > 0) {
+        snprintf(error, error_bytes,
+                 "%s holds a lab, which keeps only measures; sweep one cell to see its %s",
+                 reading_file(reading), topic);
+        return SIM_EINVAL;
+    }
+    if (!holds(reading, found, error, error_bytes)) {
         return SIM_EINVAL;
     }
     put_unfinished(reading, out);

@@ -144,17 +144,24 @@ if not get_option('core_only')
     test_modules += {'plugin': [declare_dependency(include_directories: root_inc)]}
   endif
 endif
+# Only ./check --all runs these: comparisons over very many cases, and the whole catalogue with snapshots.
+suites = {'election_figures': 'long', 'txn_brute': 'long', 'snapshots': 'snapshots'}
+# There are many programs to link, and gold takes a third of the time.
+tests_link_args = meson.get_compiler('c').get_linker_id() == 'ld.bfd' and get_option('b_sanitize') == 'none' \
+  ? meson.get_compiler('c').get_supported_link_arguments('-fuse-ld=gold') : []
 if criterion_dep.found()
   foreach name, deps : test_modules
     exe = executable('test_' + name, 'test_' + name + '.c', dependencies: deps + [criterion_dep],
+      link_args: tests_link_args,
       override_options: ['optimization=0']) # Compiling them takes longer than running them.
-    test(name, exe, protocol: 'tap', args: ['--tap'], timeout: 120,
+    test(name, exe, protocol: 'tap', args: ['--tap'], timeout: 240, suite: suites.get(name, 'short'),
+      priority: name in suites ? 1 : 0,
       workdir: meson.project_source_root(), env: tests_env)
   endforeach
 endif
 if not get_option('core_only')
   test('schema', find_program('python3'), args: [files('schema_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 120, workdir: meson.project_source_root())
+    protocol: 'tap', timeout: 240, suite: 'long', priority: 1, workdir: meson.project_source_root())
 endif
 subdir('portable')
 subdir('bench')

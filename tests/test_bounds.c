@@ -26,7 +26,7 @@ Test(bounds, latency_without_answers_is_unmeasured)
 {
     EXPECT_EXIT(1,
                 "sweep" FILE_ DEAD "--set 'checks=[]' --set settle=0s --seeds 1..2 --set "
-                                   "'expect_over_seeds.latency_p99.max=<= 1s'",
+                "'expect_over_seeds.latency_p99.max=<= 1s'",
                 "unmeasured in 2 seeds");
     EXPECT_EXIT(0,
                 "lab" FILE_ DEAD
@@ -72,7 +72,11 @@ Test(bounds, a_start_that_a_fault_holds_up_is_an_outage)
 
 Test(bounds, a_run_that_was_cut_short_is_unmeasured)
 {
-    EXPECT_EXIT(1, "lab" FILE_ "--vary max_events=2000 --seeds 1..2 --set 'expect_over_seeds.write_outage_max.max=<= 1s'", "unmeasured in 2 seeds");
+    EXPECT_EXIT(
+        1,
+        "lab" FILE_
+        "--vary max_events=2000 --seeds 1..2 --set 'expect_over_seeds.write_outage_max.max=<= 1s'",
+        "unmeasured in 2 seeds");
 }
 
 Test(bounds, a_lab_refuses_axes_without_effect)

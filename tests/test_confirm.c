@@ -59,7 +59,10 @@ Test(confirm, does_not_pass_what_is_unfixed_or_untested)
     EXPECT_EXIT(1, "confirm " BUG " --futures 2", "Not fixed.");
     EXPECT_EXIT(1, "confirm " BUG " --futures 2 --check lease_safety --at 1s --set checks=all",
                 "Not known", "still violate");
-EXPECT_EXIT(1, "confirm " BUG " --futures 2 --check commit_durable_quorum --at 1s --set 'nodes[0].bugs=[]'", "never seen");
+    EXPECT_EXIT(1,
+                "confirm " BUG
+                " --futures 2 --check commit_durable_quorum --at 1s --set 'nodes[0].bugs=[]'",
+                "never seen");
 }
 
 Test(confirm, refuses_what_it_cannot_do)

@@ -41,7 +41,7 @@ static uint64_t hash_with_detours(const char *file, struct sim_snapshot *snapsho
     return hash;
 }
 
-Test(snapshots, the_catalogue_keeps_its_golden_hashes_over_detours, .timeout = 240)
+Test(snapshots, the_catalogue_keeps_its_golden_hashes_over_detours)
 {
     FILE *golden = fopen("tests/golden/hashes.txt", "r");
     cr_assert(golden, "tests run in the project's folder");

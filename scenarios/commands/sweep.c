@@ -88,11 +88,11 @@ static void run_seed(const struct scenario *scenario, struct runner *runner, uin
     o->met = outcome_met(world);
     sim_world_measures(world, sweep_measures(&scenario->plan, o));
     if (sim_world_was_cut_short(world)) { /* A part of a run must not count as a short outage. */
-for (size_t i = 0, count = sim_measure_count(&scenario->plan); i < count; i++) {
-sweep_measures(&scenario->plan, o)[i] = SIM_UNMEASURED;
-}
-}
-fill_verdicts(world, o);
+        for (size_t i = 0, count = sim_measure_count(&scenario->plan); i < count; i++) {
+            sweep_measures(&scenario->plan, o)[i] = SIM_UNMEASURED;
+        }
+    }
+    fill_verdicts(world, o);
 }
 
 static bool send_outcome(int out, const struct sweep_outcome *outcome, size_t size_bytes)

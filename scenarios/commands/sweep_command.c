@@ -146,16 +146,22 @@ static void record_over_seeds(struct recording *recording, const struct scenario
 static bool holds_another_part(const struct sweep_words *words, const struct sweep_request *request)
 {
     char text[RECORDING_ERROR_MAX];
-    struct reading *reading = words->shard && words->out && recording_exists(words->out) ? reading_open(words->out, text, sizeof text) : NULL;
+    struct reading *reading = words->shard && words->out && recording_exists(words->out)
+                                  ? reading_open(words->out, text, sizeof text)
+                                  : NULL;
     if (!reading) {
         return false;
     }
-    (void)snprintf(text, sizeof text, "select count(*) from run, sweep where first_seed = %" PRId64 " and last_seed = %" PRId64 " and seed not between %" PRId64 " and %" PRId64,
-                   (int64_t)words->first_seed, (int64_t)words->last_seed, (int64_t)request->first_seed, (int64_t)request->last_seed);
+    (void)snprintf(text, sizeof text,
+                   "select count(*) from run, sweep where first_seed = %" PRId64
+                   " and last_seed = %" PRId64 " and seed not between %" PRId64 " and %" PRId64,
+                   (int64_t)words->first_seed, (int64_t)words->last_seed,
+                   (int64_t)request->first_seed, (int64_t)request->last_seed);
     const bool other = reading_number(reading, text, 0) > 0;
     reading_close(reading);
     if (other) {
-        fprintf(stderr, "fallacy sweep: %s holds another part; give each part its own --out\n", words->out);
+        fprintf(stderr, "fallacy sweep: %s holds another part; give each part its own --out\n",
+                words->out);
     }
     return other;
 }
@@ -213,7 +219,7 @@ int command_sweep(int argc, char **argv)
     struct scenario scenario;
     int code = EXIT_INPUT;
     if (!read_words(&words, &request, argc, argv) || holds_another_part(&words, &request)) {
-free(words.sets.items);
+        free(words.sets.items);
         return EXIT_INPUT;
     }
     if (scenario_load(&scenario, words.file, words.sets.items, words.sets.count) != SIM_OK) {

@@ -1,9 +1,9 @@
 #include "scenarios/confirm/before.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -63,13 +63,13 @@ static cJSON *ask(const struct before *before, const char *command, const struct
     }
     fputs(" 2>/dev/null", stream);
     FILE *output = fclose(stream) == 0 ? tmpfile() : NULL;
-if (output) {
-(void)run_line(line, output);
-rewind(output);
-(void)!fread(answer, 1, ANSWER_MAX - 1, output);
-(void)fclose(output);
-}
-cJSON *object = cJSON_Parse(answer);
+    if (output) {
+        (void)run_line(line, output);
+        rewind(output);
+        (void)!fread(answer, 1, ANSWER_MAX - 1, output);
+        (void)fclose(output);
+    }
+    cJSON *object = cJSON_Parse(answer);
     free(answer);
     free(line);
     return object;

@@ -215,8 +215,8 @@ static void print_report(const struct failure *failure, const struct confirm_cou
 {
     char when[32];
     const struct confirm_count all = sum_of(now);
-    printf("%s %s violated at %s. Runs that violate it:\n", failure->check, failure->recorded ? "was" : "is said to be",
-           story_time(failure->at_ns, when));
+    printf("%s %s violated at %s. Runs that violate it:\n", failure->check,
+           failure->recorded ? "was" : "is said to be", story_time(failure->at_ns, when));
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         if (now[kind].runs > 0) {
             print_counts(kind_words[kind], &failure->counts[kind], failure->known[kind],
@@ -241,8 +241,9 @@ static void print_report(const struct failure *failure, const struct confirm_cou
     } else if (all.violated > 0) {
         printf("Moved, not fixed: the run itself passes, near ones do not.\n");
     } else if (!failure->recorded) {
-printf("Not known: no run violates it, but the failure itself was never seen. Give its recording, or --before PROGRAM.\n");
-} else if (all.untested == all.runs) {
+        printf("Not known: no run violates it, but the failure itself was never seen. Give its "
+               "recording, or --before PROGRAM.\n");
+    } else if (all.untested == all.runs) {
         printf("Not known: no run could have violated it.\n");
     } else {
         printf(
@@ -304,12 +305,13 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
     if (confirm_run(&runner, &request, now)) {
         if (before->program) {
             before_count_futures(before, failure);
-}
-if (before->program && (!recorded || fits_shrunk(&w->sets))) {
+        }
+        if (before->program && (!recorded || fits_shrunk(&w->sets))) {
             judge_shrunk(w, &scenario->plan, before, failure, &now[CONFIRM_SHRUNK]);
         }
         const struct confirm_count all = sum_of(now);
-        code = all.violated > 0 || all.untested == all.runs || !failure->recorded ? EXIT_UNMET : EXIT_MET;
+        code = all.violated > 0 || all.untested == all.runs || !failure->recorded ? EXIT_UNMET
+                                                                                  : EXIT_MET;
         if (!w->json) {
             print_report(failure, now, parts);
         } else if (!print_json(failure, now, parts)) {

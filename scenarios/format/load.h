@@ -239,7 +239,8 @@ bool load_trusted(struct load *l, const struct json_at *at, const char *code);
 /* ---- load_nodes.c, load_clients.c -------------------------------------------------------- */
 
 void load_nodes(struct load *l, const struct json_at *root);
-/* Number the texts of settings in the order of their use, so that a plan does not depend on the order of keys. */
+/* Number the texts of settings in the order of their use, so that a plan does not depend on the
+ * order of keys. */
 void load_number_texts(struct sim_plan *plan);
 void load_clients(struct load *l, const struct json_at *root);
 /* Load the script of a workload; its sessions must be in the plan already. */

@@ -164,11 +164,11 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
         }
     }
     for (uint32_t i = 0; i < *count; i++) {
-if (!has_effect(axes, i)) {
-return false;
-}
-}
-if (*count == 0) {
+        if (!has_effect(axes, i)) {
+            return false;
+        }
+    }
+    if (*count == 0) {
         fprintf(stderr,
                 "fallacy lab: %s has no \"matrix\"; say what to vary: --vary "
                 "nodes[0].config.pre_vote=true,false\n",

@@ -7,7 +7,7 @@ struct sim_leadership {
     bool begun;        /* The group has had a leader, */
     uint64_t first_ns; /* first at this time. */
     uint64_t begin_ns; /* The end of its start-up; 0 if that counts as an outage. */
-uint64_t since_ns; /* If there is none now: since when. */
+    uint64_t since_ns; /* If there is none now: since when. */
     uint64_t longest_ns;
     uint64_t total_ns;
 };
@@ -29,7 +29,8 @@ static void note_gap(struct sim_leadership *l, uint64_t length_ns)
 static bool was_held_up(const struct sim_world *world)
 {
     const uint64_t *faults = world->metrics.faults_of_kind;
-    const bool hit = faults[SIM_FAULT_CRASH] || faults[SIM_FAULT_KILL] || faults[SIM_FAULT_PAUSE] || faults[SIM_FAULT_PARTITION];
+    const bool hit = faults[SIM_FAULT_CRASH] || faults[SIM_FAULT_KILL] || faults[SIM_FAULT_PAUSE] ||
+                     faults[SIM_FAULT_PARTITION];
     return world->phase > 0 || (hit && world->now_ns - world->metrics.first_fault_ns >= SIM_S);
 }
 
@@ -46,10 +47,10 @@ void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
         l->begun = true;
         l->first_ns = world->now_ns;
         if (was_held_up(world)) {
-note_gap(l, world->now_ns);
-} else {
-l->begin_ns = world->now_ns;
-sim_client_service_begins(world, env->plan->group);
+            note_gap(l, world->now_ns);
+        } else {
+            l->begin_ns = world->now_ns;
+            sim_client_service_begins(world, env->plan->group);
         }
     }
 }

@@ -397,7 +397,7 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
  * rest of the run is unknown, so no check can hold. */
 bool sim_world_was_cut_short(const struct sim_world *world)
 {
-return world->cut_short;
+    return world->cut_short;
 }
 
 void sim_world_cut_short(struct sim_world *world)
