@@ -182,7 +182,8 @@ bool sim_condition_met_by(const struct sim_world *world, const struct sim_condit
 bool sim_condition_met(const struct sim_world *world, const struct sim_condition *condition)
 {
     for (uint32_t id = 0; id < world->server_count; id++) {
-        if (sim_condition_met_by(world, condition, id, condition->fact,
+        if (world->nodes[id].kind == condition->kind &&
+ sim_condition_met_by(world, condition, id, condition->fact,
                                  world->nodes[id].facts[condition->fact])) {
             return true;
         }
