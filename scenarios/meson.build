@@ -142,6 +142,7 @@ scenarios_sources += files(
   'lab/ladder.c',
   'lab/pacelc.c',
   'lab/table.c',
+  'lab/violations.c',
 )
 
 # A failing scenario made smaller.

@@ -4,7 +4,7 @@
 
 #define SYSTEMS_MAX 100
 
-static const char *const reports[] = {"measures", "ladder", "pacelc", NULL};
+static const char *const reports[] = {"measures", "ladder", "pacelc", "violations", NULL};
 
 static void check_system(struct load *l, const struct json_at *at, struct suggestion *suggestion)
 {

@@ -27,7 +27,7 @@ struct scenario_axis {
 #define SCENARIO_CELLS_MAX 1000 /* Of all combinations of values. */
 
 /* What a lab prints. */
-enum scenario_report { SCENARIO_MEASURES, SCENARIO_LADDER, SCENARIO_PACELC };
+enum scenario_report { SCENARIO_MEASURES, SCENARIO_LADDER, SCENARIO_PACELC, SCENARIO_VIOLATIONS };
 
 struct scenario {
     char *file;         /* As given; "(recording)" for a text out of a recording. */

@@ -155,6 +155,7 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
         return;
     }
     keep_verdicts(lab, &run->scenario->plan, outcome);
+    violations_count(lab, &run->scenario->plan, outcome);
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         *place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
     }

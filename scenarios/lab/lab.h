@@ -8,6 +8,7 @@
 #include "scenarios/commands/sweep.h"
 
 #define LAB_MEASURES_MAX 16
+#define LAB_VIOLATED_MAX 26 /* Each check has a letter; the last one stands for all further ones. */
 
 struct lab_cell {
     const char **sets; /* "PATH=VALUE": those of the command line, then one for each axis. */
@@ -17,6 +18,7 @@ struct lab_cell {
     uint64_t reads;    /* That consistency models judged. */
     char *unmet;       /* Unmet demands on all seeds together, a line each; or NULL. */
     char *findings;    /* The same of checks with unexpected verdicts. */
+    uint64_t violations[LAB_VIOLATED_MAX]; /* Seeds, for each of the lab's `violated`. */
 };
 
 struct lab {
@@ -40,6 +42,8 @@ struct lab {
     int64_t *values;   /* By cell, measure and seed; see lab_values(). */
     uint8_t *verdicts; /* By cell, model and seed; see lab_verdict(). */
     uint64_t models;   /* A bit for each of sim_models that some cell checks. */
+    struct sim_check_name violated[LAB_VIOLATED_MAX]; /* Checks that failed in some cell. */
+    uint32_t violated_count;
     bool interrupted;
     /* Called after each seed; may be NULL. */
     void (*arrived)(struct lab *lab, uint32_t cell, const struct scenario *scenario,
@@ -94,6 +98,11 @@ void ladder_text(const struct lab *lab, void *stream);
 void ladder_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
 void pacelc_text(const struct lab *lab, void *stream);
 void pacelc_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
+
+/* The same of the report "violations". The first function counts a seed of the running cell. */
+void violations_count(struct lab *lab, const struct sim_plan *plan, const struct sweep_outcome *outcome);
+void violations_text(const struct lab *lab, void *stream);
+void violations_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
 
 /* The measures that "pacelc" needs, in this order; the last row is zeroed. */
 struct pacelc_column {

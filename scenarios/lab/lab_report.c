@@ -153,6 +153,7 @@ static const struct {
     [SCENARIO_MEASURES] = {measures_text},
     [SCENARIO_LADDER] = {ladder_text, ladder_json},
     [SCENARIO_PACELC] = {pacelc_text, pacelc_json},
+    [SCENARIO_VIOLATIONS] = {violations_text, violations_json},
 };
 
 void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
