@@ -24,6 +24,7 @@ foreach folder : [
   'kafka',
   'payments',
   'orders',
+  'commerce',
   'process',
 ]
   subdir(folder)

@@ -110,6 +110,7 @@ if not get_option('core_only')
     'runner': [scenarios_dep, support_dep],
     'check_storm': [scenarios_dep, support_dep],
     'orders': [scenarios_dep],
+    'services': [scenarios_dep],
     'own_checks': [scenarios_dep],
     'kafka_traces': [nodes_dep, cjson_dep],
     'kafka_questions': [scenarios_dep],

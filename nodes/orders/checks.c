@@ -23,13 +23,10 @@ static void charged_told(void *state, struct sim_checker *checker, const struct 
         return;
     }
     const uint64_t order = told->words[0];
-    const uint64_t key = told->words[2];
-    const uint64_t known = sim_checker_get(checker, order, 0);
     sim_checker_exercise(checker);
-    if (known && known != key) {
+    if (told->words[2] > 1) {
         sim_checker_violate(checker, told->node, "order %" PRIu64 " was charged twice", order);
     }
-    sim_checker_put(checker, order, 0, key);
 }
 
 static void oversold_told(void *state, struct sim_checker *checker, const struct sim_told *told)

@@ -248,7 +248,9 @@ static void orders_event(void *state, struct sim_env *env, const struct sim_even
         payments_client_boot(&s->payments, env, (uint32_t)sim_setting(env, ORDERS_PAYMENTS),
                              sim_setting(env, ORDERS_IDEMPOTENCY) != 0);
     } else if (payments_client_event(&s->payments, env, event, &paid)) {
-        if (paid != PAYMENTS_NOTHING) {
+        if (paid != PAYMENTS_NOTHING && event->message_kind == PAYMENTS_DECLINED) {
+            end(s, env, &s->orders[paid], SIM_ANSWER_FAILED);
+        } else if (paid != PAYMENTS_NOTHING) {
             charged(s, env, &s->orders[paid]);
         }
     } else if (event->kind == SIM_EVENT_OPERATION) {

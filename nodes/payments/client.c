@@ -2,20 +2,34 @@
 
 #define RETRY_NS (200 * SIM_MS)
 
+uint64_t payments_key(struct sim_env *env, enum payments_message message, uint64_t order,
+                      bool idempotent)
+{
+    return idempotent ? 2 * order + (message == PAYMENTS_REFUND)
+                      : sim_random_between(env, 1, UINT64_MAX - 1);
+}
+
+void payments_send(struct sim_env *env, uint32_t group, enum payments_message message,
+                   const struct payments_request *request)
+{
+    const uint32_t member = (uint32_t)(sim_mix64(request->order) % sim_group_size_of(env, group));
+    uint8_t bytes[PAYMENTS_REQUEST_BYTES];
+    sim_put64(bytes, request->key);
+    sim_put64(bytes + 8, request->order);
+    sim_put64(bytes + 16, request->amount);
+    sim_put64(bytes + 24, request->undo);
+    sim_send_as(env, sim_group_member_of(env, group, member), &payments_protocol, message, bytes,
+                sizeof bytes);
+}
+
 static void send(const struct payments_client *client, struct sim_env *env,
                  struct payments_charge *charge)
 {
-    const uint32_t members = sim_group_size_of(env, client->group);
-    const uint32_t member = (uint32_t)(charge->order % members); /* Each has keys of its own. */
-    uint8_t bytes[PAYMENTS_CHARGE_BYTES];
-    charge->key =
-        client->idempotent ? charge->order : sim_random_between(env, 1, PAYMENTS_NOTHING - 1);
+    charge->key = payments_key(env, PAYMENTS_CHARGE, charge->order, client->idempotent);
     charge->sent_ns = sim_monotonic_ns(env);
-    sim_put64(bytes, charge->key);
-    sim_put64(bytes + 8, charge->order);
-    sim_put64(bytes + 16, charge->amount);
-    sim_send_as(env, sim_group_member_of(env, client->group, member), &payments_protocol,
-                PAYMENTS_CHARGE, bytes, sizeof bytes);
+    payments_send(env, client->group, PAYMENTS_CHARGE,
+                  &(struct payments_request){
+                      .key = charge->key, .order = charge->order, .amount = charge->amount});
 }
 
 void payments_client_boot(struct payments_client *client, struct sim_env *env, uint32_t group,
@@ -73,7 +87,7 @@ bool payments_client_event(struct payments_client *client, struct sim_env *env,
     if (event->kind != SIM_EVENT_MESSAGE || event->protocol != &payments_protocol) {
         return false;
     }
-    for (uint32_t i = 0; event->size_bytes == PAYMENTS_CHARGED_BYTES && i < client->count; i++) {
+    for (uint32_t i = 0; event->size_bytes == PAYMENTS_ANSWER_BYTES && i < client->count; i++) {
         if (client->charges[i].key == sim_get64(event->data)) {
             *token = client->charges[i].token;
             client->charges[i] = client->charges[--client->count];

@@ -7,7 +7,8 @@
  *         ... token < PAYMENTS_NOTHING: that charge is done ...
  *     }
  *
- * A charge is repeated until the provider answers. */
+ * A charge is repeated until the provider answers; the event's message_kind tells whether it was
+ * declined. */
 #ifndef NODES_PAYMENTS_CLIENT_H
 #define NODES_PAYMENTS_CLIENT_H
 
@@ -42,5 +43,11 @@ void payments_charge(struct payments_client *client, struct sim_env *env, uint64
  * PAYMENTS_NOTHING. */
 bool payments_client_event(struct payments_client *client, struct sim_env *env,
                            const struct sim_event *event, uint64_t *token);
+
+/* For callers with retries of their own: the key of an attempt, and one attempt. */
+uint64_t payments_key(struct sim_env *env, enum payments_message message, uint64_t order,
+                      bool idempotent);
+void payments_send(struct sim_env *env, uint32_t group, enum payments_message message,
+                   const struct payments_request *request);
 
 #endif

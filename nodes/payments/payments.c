@@ -1,18 +1,25 @@
 #include "nodes/payments/payments.h"
 
-#include "nodes/kv/table.h"
+#include "nodes/store/rows.h"
+
+enum table { ACCOUNTS, KEYS, TABLES };
+
+struct key {
+    uint64_t key;
+    uint64_t answer; /* enum payments_message */
+    uint64_t expires_ns;
+};
 
 struct payments {
-    struct kv_table charges; /* By key. */
-    uint64_t found_end;      /* Of the records that were on the disk when it started. */
+    struct store store;
+    struct kv_table tables[TABLES];
+    int64_t charge_count;
 };
-enum { CHARGE_KEY, CHARGE_FROM, CHARGE_POSITION, CHARGE_STATE, CHARGE_WORDS };
-enum { FAILED, SYNCING, DURABLE }; /* Only a durable charge is one. */
 
-static const char *const messages[] = {"charge", "charged", NULL};
-const struct sim_protocol payments_protocol = {"payments", messages};
+const struct sim_protocol payments_protocol = {
+    "payments", STORE_NAMES("charge", "charged", "declined", "refund", "refunded")};
 
-static const char *const took_fields[] = {"order", "amount", "key", NULL};
+static const char *const took_fields[] = {"order", "amount", "charges", NULL};
 static const struct sim_tell_info tells[PAYMENTS_TELL_COUNT] = {
     [PAYMENTS_TOOK] = {"took", took_fields, false},
     [PAYMENTS_REMEMBERS] = {"remembers", took_fields, false},
@@ -21,131 +28,128 @@ static const struct sim_tell_info tells[PAYMENTS_TELL_COUNT] = {
 enum fact { FACT_CHARGES };
 static const struct sim_fact facts[] = {[FACT_CHARGES] = {.name = "charges"}};
 
-static void answer(struct sim_env *env, uint32_t to, uint64_t key)
+enum setting { CARD_LIMIT, KEY_LIFETIME, SETTINGS };
+static const struct sim_setting settings[SETTINGS] = {
+    [CARD_LIMIT] = STORE_COUNT("card_limit", 1000, 0, INT32_MAX, "larger charges are declined"),
+    [KEY_LIFETIME] = STORE_PERIOD("key_lifetime", 86400 * SIM_S, SIM_MS,
+                                  "an older idempotency key counts as a new one"),
+};
+
+const struct kv_table *payments_accounts(const void *state)
 {
-    uint8_t bytes[PAYMENTS_CHARGED_BYTES];
-    sim_put64(bytes, key);
-    sim_send_as(env, to, &payments_protocol, PAYMENTS_CHARGED, bytes, sizeof bytes);
+    return &((const struct payments *)state)->tables[ACCOUNTS];
 }
 
-static void charge(struct payments *p, struct sim_env *env, const struct sim_event *event)
+static enum payments_message charge(const struct sim_env *env, struct payments_account *account,
+                                    const struct payments_request *request)
 {
-    const uint64_t key = sim_get64(event->data);
-    uint64_t *row = kv_table_find(&p->charges, key);
-    if (row && row[CHARGE_STATE] != FAILED) {
-        row[CHARGE_FROM] = event->from;
-        if (row[CHARGE_STATE] == DURABLE) {
-            answer(env, event->from, key);
-        }
+    if (account->fenced || request->amount > (uint64_t)sim_setting(env, CARD_LIMIT)) {
+        return PAYMENTS_DECLINED;
+    }
+    account->charge_count++;
+    account->charged += request->amount;
+    return PAYMENTS_CHARGED;
+}
+
+static enum payments_message refund(struct payments_account *account,
+                                    const struct payments_request *request)
+{
+    account->refunded += request->amount;
+    if (request->undo != PAYMENTS_UNDO_BLIND) {
+        account->refunded = store_min(account->refunded, account->charged);
+    }
+    account->fenced |= request->undo == PAYMENTS_UNDO_FENCED;
+    return PAYMENTS_REFUNDED;
+}
+
+static void serve(void *state, const struct sim_event *event)
+{
+    struct payments *p = state;
+    struct store *s = &p->store;
+    if (event->kind != SIM_EVENT_MESSAGE || event->size_bytes != PAYMENTS_REQUEST_BYTES) {
         return;
     }
-    const uint64_t position = row ? row[CHARGE_POSITION] : sim_disk_end(env, 0);
-    if (sim_disk_write(env, 0, position, event->data, event->size_bytes,
-                       (struct sim_label){0, 0}) != SIM_OK) {
-        return; /* The client asks again. */
+    const struct payments_request request = {sim_get64(event->data), sim_get64(event->data + 8),
+                                             sim_get64(event->data + 16),
+                                             sim_get64(event->data + 24)};
+    struct payments_account *account = store_row(s, &p->tables[ACCOUNTS], request.order);
+    struct key *key = store_row(s, &p->tables[KEYS], request.key);
+    if (!account || !key) {
+        return;
     }
-    row = kv_table_put(&p->charges, env, key);
-    if (row) {
-        row[CHARGE_FROM] = event->from;
-        row[CHARGE_POSITION] = position;
-        row[CHARGE_STATE] = SYNCING;
-        sim_disk_sync(env, position);
+    const uint64_t before = account->charged;
+    if (sim_wall_ns(s->env) >= key->expires_ns) {
+        key->expires_ns = sim_wall_ns(s->env) + (uint64_t)sim_setting(s->env, KEY_LIFETIME);
+        key->answer = event->message_kind == PAYMENTS_REFUND ? refund(account, &request)
+                                                             : charge(s->env, account, &request);
+        store_begin(s, 0);
+        store_put_row(s, p->tables, ACCOUNTS, account);
+        store_put_row(s, p->tables, KEYS, key);
+        store_append(s);
     }
+    STORE_PACKET(s, (uint32_t)key->answer, event->from, request.key, request.order,
+                 account->charged - before, account->charge_count);
+    store_send_durable(s, s->self);
 }
 
-/* The record at `position`; NULL if a fault has taken it. */
-static const uint8_t *record_at(const struct sim_env *env, uint64_t position)
+/* The result that serve() has sent to the node itself is durable now. */
+static void answer(void *state, struct store_packet *result)
 {
-    uint32_t size_bytes;
-    const uint8_t *record = sim_disk_read(env, 0, position, &size_bytes);
-    return record && size_bytes == PAYMENTS_CHARGE_BYTES ? record : NULL;
+    struct payments *p = state;
+    const uint32_t to = (uint32_t)store_take(result);
+    uint8_t bytes[PAYMENTS_ANSWER_BYTES];
+    uint64_t took[3];
+    sim_put64(bytes, store_take(result));
+    store_take_words(result, took, 3);
+    sim_put64(bytes + 8, took[0]);
+    if (took[1] > 0) {
+        sim_tell(p->store.env, PAYMENTS_TOOK, took, 3);
+        sim_publish(p->store.env, FACT_CHARGES, ++p->charge_count);
+    }
+    sim_send_as(p->store.env, to, &payments_protocol, result->kind, bytes, sizeof bytes);
 }
 
-static void tell(struct sim_env *env, enum payments_tell what, const uint8_t *record)
+static void init(void *state)
 {
-    sim_tell(env, what,
-             (uint64_t[]){sim_get64(record + 8), sim_get64(record + 16), sim_get64(record)}, 3);
+    struct payments *p = state;
+    p->tables[ACCOUNTS] = STORE_TABLE(struct payments_account);
+    p->tables[KEYS] = STORE_TABLE(struct key);
 }
 
-/* The charge in a record is durable now: whoever asked for it last is told. */
-static void take(struct payments *p, struct sim_env *env, enum payments_tell what,
-                 uint64_t position)
+static void replay(void *state, struct store_packet *record)
 {
-    const uint8_t *record = record_at(env, position);
-    uint64_t *row = record ? kv_table_find(&p->charges, sim_get64(record)) : NULL;
-    if (row) {
-        row[CHARGE_STATE] = DURABLE;
-        tell(env, what, record);
-        if (row[CHARGE_FROM] != SIM_NOBODY) {
-            answer(env, (uint32_t)row[CHARGE_FROM], row[CHARGE_KEY]);
+    store_replay_rows(state, ((struct payments *)state)->tables, record);
+}
+
+static void start(void *state)
+{
+    struct payments *p = state;
+    const struct payments_account *a;
+    for (uint32_t i = 0; (a = store_row_at(&p->tables[ACCOUNTS], i)); i++) {
+        if (a->charge_count > 0) {
+            sim_tell(p->store.env, PAYMENTS_REMEMBERS,
+                     (uint64_t[]){a->order, a->charged, a->charge_count}, 3);
         }
+        p->charge_count += (int64_t)a->charge_count;
     }
-}
-
-#define ALL_FOUND UINT64_MAX /* The token of the first sync, instead of a position. */
-
-static void synced(struct payments *p, struct sim_env *env, uint64_t position)
-{
-    if (position != ALL_FOUND) {
-        take(p, env, PAYMENTS_TOOK, position);
-    }
-    for (uint64_t i = sim_disk_begin(env, 0); position == ALL_FOUND && i < p->found_end; i++) {
-        take(p, env, PAYMENTS_REMEMBERS, i);
-    }
-    sim_publish(env, FACT_CHARGES, p->charges.count);
-}
-
-static void sync_failed(struct payments *p, struct sim_env *env, uint64_t position)
-{
-    const uint8_t *record = position == ALL_FOUND ? NULL : record_at(env, position);
-    uint64_t *row = record ? kv_table_find(&p->charges, sim_get64(record)) : NULL;
-    if (row) {
-        row[CHARGE_STATE] = FAILED; /* The client asks again. */
-    } else if (position == ALL_FOUND) {
-        sim_disk_sync(env, ALL_FOUND);
-    }
-}
-
-/* If only the process was killed, what it finds may not be on the disk yet. */
-static void boot(struct payments *p, struct sim_env *env)
-{
-    p->charges.row_words = CHARGE_WORDS;
-    p->found_end = sim_disk_end(env, 0);
-    for (uint64_t i = sim_disk_begin(env, 0); i < p->found_end; i++) {
-        const uint8_t *record = record_at(env, i);
-        uint64_t *row = record ? kv_table_put(&p->charges, env, sim_get64(record)) : NULL;
-        if (row) {
-            row[CHARGE_FROM] = SIM_NOBODY;
-            row[CHARGE_STATE] = SYNCING;
-        }
-    }
-    if (p->charges.count > 0) {
-        sim_disk_sync(env, ALL_FOUND);
-    }
+    sim_publish(p->store.env, FACT_CHARGES, p->charge_count);
 }
 
 static void payments_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    struct payments *p = state;
-    if (event->kind == SIM_EVENT_BOOT) {
-        boot(p, env);
-    } else if (event->kind == SIM_EVENT_MESSAGE && event->protocol == &payments_protocol &&
-               event->message_kind == PAYMENTS_CHARGE &&
-               event->size_bytes == PAYMENTS_CHARGE_BYTES) {
-        charge(p, env, event);
-    } else if (event->kind == SIM_EVENT_SYNCED && event->status == SIM_OK) {
-        synced(p, env, event->token);
-    } else if (event->kind == SIM_EVENT_SYNCED) {
-        sync_failed(p, env, event->token);
-    }
+    static const struct store_handlers handlers = {init, replay, start, answer, serve};
+    store_event(state, env, event, &handlers);
 }
 
 const struct sim_node_kind payments_kind = {
     .name = "payments",
-    .summary = "A payment provider that takes money once for each idempotency key.",
+    .summary = "A payment provider that charges or refunds once for each idempotency key.",
     .state_bytes = sizeof(struct payments),
     .event = payments_event,
     .objects = SIM_NO_OBJECTS,
+    .settings = settings,
+    .setting_count = SETTINGS,
+    .configuration = &store_configuration,
     .facts = facts,
     .fact_count = sizeof facts / sizeof *facts,
     .streams = true,

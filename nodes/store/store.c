@@ -200,7 +200,7 @@ void store_event(void *state, struct sim_env *env, const struct sim_event *event
         journal_synced(s, handlers, event);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == s->retry_timer) {
         s->syncing = false;
-    } else if (s->started && event->kind == SIM_EVENT_MESSAGE) {
+    } else if (s->started && event->kind == SIM_EVENT_MESSAGE && event->protocol == s->protocol) {
         receive(s, handlers, event);
     } else if (s->started) {
         handlers->other(s, event);

@@ -8,7 +8,8 @@
 #include "scenarios/commands/sweep.h"
 
 #define LAB_MEASURES_MAX 16
-#define LAB_VIOLATED_MAX 26 /* Each check has a letter; the last one stands for all further ones. */
+#define LAB_VIOLATED_MAX 26 /* Each check has a letter; the last one stands for all further ones.  \
+                             */
 
 struct lab_cell {
     const char **sets; /* "PATH=VALUE": those of the command line, then one for each axis. */
@@ -100,7 +101,8 @@ void pacelc_text(const struct lab *lab, void *stream);
 void pacelc_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
 
 /* The same of the report "violations". The first function counts a seed of the running cell. */
-void violations_count(struct lab *lab, const struct sim_plan *plan, const struct sweep_outcome *outcome);
+void violations_count(struct lab *lab, const struct sim_plan *plan,
+                      const struct sweep_outcome *outcome);
 void violations_text(const struct lab *lab, void *stream);
 void violations_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
 

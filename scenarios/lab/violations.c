@@ -22,7 +22,8 @@ static uint32_t letter_of(struct lab *lab, struct sim_check_name name)
     return lab->violated_count - 1;
 }
 
-void violations_count(struct lab *lab, const struct sim_plan *plan, const struct sweep_outcome *outcome)
+void violations_count(struct lab *lab, const struct sim_plan *plan,
+                      const struct sweep_outcome *outcome)
 {
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
@@ -34,7 +35,8 @@ void violations_count(struct lab *lab, const struct sim_plan *plan, const struct
     }
 }
 
-/* Append a word to a text of the table, without the punctuation of JSON. The first member of an object stands for all of it. */
+/* Append a word to a text of the table, without the punctuation of JSON. The first member of an
+ * object stands for all of it. */
 static void append(char *text, const char *word)
 {
     const char *end = word + strcspn(word, *word == '{' ? "," : "");
@@ -79,8 +81,8 @@ void violations_text(const struct lab *lab, void *stream)
             append(table_at(&t, 0, cell / rows + 1), lab_value(lab, cell, axis));
         }
         if (cell < rows) {
-append(table_at(&t, cell + 1, 0), lab_value(lab, cell, last));
-}
+            append(table_at(&t, cell + 1, 0), lab_value(lab, cell, last));
+        }
         describe(lab, &lab->cells[cell], table_at(&t, cell % rows + 1, cell / rows + 1));
     }
     fputs("the checks that fail, and in how many seeds\n\n", stream);
@@ -90,7 +92,9 @@ append(table_at(&t, cell + 1, 0), lab_value(lab, cell, last));
     for (uint32_t i = 0; i < lab->violated_count; i++) {
         fprintf(stream, "  %c  %s\n", 'A' + (int)i, lab->violated[i].text);
     }
-    fputs("  -  every seed meets `expect`\n  ?  no check fails, but some seed does not meet `expect`\n", stream);
+    fputs("  -  every seed meets `expect`\n  ?  no check fails, but some seed does not meet "
+          "`expect`\n",
+          stream);
 }
 
 void violations_json(const struct lab *lab, uint32_t cell, cJSON *object)

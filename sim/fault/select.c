@@ -183,7 +183,7 @@ bool sim_condition_met(const struct sim_world *world, const struct sim_condition
 {
     for (uint32_t id = 0; id < world->server_count; id++) {
         if (world->nodes[id].kind == condition->kind &&
- sim_condition_met_by(world, condition, id, condition->fact,
+            sim_condition_met_by(world, condition, id, condition->fact,
                                  world->nodes[id].facts[condition->fact])) {
             return true;
         }

@@ -21,8 +21,10 @@ enum kafka_client_setting {
 };
 
 /* clang-format off */
-#define KAFKA_CLIENT_SETTINGS \
-    KAFKA_SERVERS("bootstrap.servers", "the group of the brokers"), \
+#define KAFKA_CLIENT_SETTINGS KAFKA_CLIENT_SETTINGS_WITH(KAFKA_SERVERS)
+/* A kind that also works without Kafka passes KAFKA_OPTIONAL_SERVERS. */
+#define KAFKA_CLIENT_SETTINGS_WITH(SERVERS) \
+    SERVERS("bootstrap.servers", "the group of the brokers"), \
     KAFKA_VERSION_SETTING, \
     KAFKA_NUMBER("request.timeout.ms", 30000, 1, "a request without an answer fails after this"), \
     KAFKA_NUMBER("retry.backoff.ms", 100, 0, "pause after a failed request"), \

@@ -45,7 +45,7 @@ static const struct {
     {"log.roll.ms", "log.roll.hours", 3600000},
 };
 
-static struct sim_value standard(const struct sim_plan_node *node, uint32_t index)
+struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index)
 {
     const struct sim_setting *setting = &node->kind->settings[index];
     const char *name = setting->name;
@@ -118,6 +118,20 @@ static void review_client(const struct sim_plan *plan, uint32_t group, struct si
     review_features(sim_group_node(plan, group), review);
     kafka_review_client_topics(plan, group, review);
     kafka_review_clients(plan, group, review);
+}
+
+void kafka_review_optional_client(const struct sim_plan *plan, uint32_t group,
+                                  struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const bool has_brokers = kafka_value(node, "bootstrap.servers") >= 0;
+    if (has_brokers != (kafka_value(node, "topic") >= 0)) {
+        review->refuse(review, "topic", "expected both bootstrap.servers and topic, or neither");
+    } else if (kafka_value(node, "transactional.id") >= 0) {
+        review->refuse(review, "transactional.id", "this kind uses no Kafka transactions");
+    } else if (has_brokers) {
+        review_client(plan, group, review);
+    }
 }
 
 bool kafka_changes(const struct sim_plan *plan, const struct sim_fault *fault, uint32_t group)
@@ -222,10 +236,10 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
 }
 
 const struct sim_configuration kafka_server_configuration = {
-    "server.properties", kafka_server_keys, "kafka.version", standard, review_server};
+    "server.properties", kafka_server_keys, "kafka.version", kafka_standard, review_server};
 const struct sim_configuration kafka_producer_configuration = {
-    "producer.properties", kafka_producer_keys, "kafka.version", standard, review_client};
+    "producer.properties", kafka_producer_keys, "kafka.version", kafka_standard, review_client};
 const struct sim_configuration kafka_consumer_configuration = {
-    "consumer.properties", kafka_consumer_keys, "kafka.version", standard, review_client};
+    "consumer.properties", kafka_consumer_keys, "kafka.version", kafka_standard, review_client};
 const struct sim_configuration kafka_client_configuration = {
-    "client.properties", kafka_client_keys, "kafka.version", standard, review_client};
+    "client.properties", kafka_client_keys, "kafka.version", kafka_standard, review_client};

@@ -19,4 +19,9 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
 /* The settings of the producer and the consumer that a kind embeds. */
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
 
+/* For the struct sim_configuration of a service that may use one topic, without transactions. */
+struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index);
+void kafka_review_optional_client(const struct sim_plan *plan, uint32_t group,
+                                  struct sim_review *review);
+
 #endif
