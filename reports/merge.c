@@ -266,7 +266,7 @@ uint64_t merge_count_lost(const char *merged, const char *older)
         sqlite3_exec(db, attach, NULL, NULL, NULL) == SQLITE_OK) {
         lost = ask(db,
                    "select count(*) + (select count(*) from main.cell_measured) from main.run r "
-                   "where wall_ns is not null or not exists "
+                   "where wall_ns is not null or signal is not 9 and not exists "
                    "(select 1 from merged.run m where m.seed = r.seed and m.hash is r.hash)",
                    NULL);
     }

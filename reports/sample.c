@@ -41,6 +41,6 @@ struct sample sample_of(int64_t *values, size_t count)
     s.median = sample_quantile(values, count, SIM_PPM / 2);
     s.low = values[below];
     s.high = values[count - 1 - below];
-    s.mean = (int64_t)(sum / (int64_t)count);
+    s.mean = (double)sum / (double)count;
     return s;
 }

@@ -11,7 +11,7 @@ struct sample {
     int64_t median;
     int64_t low;  /* Interval of the median of all seeds, with a confidence of at least 95 %; */
     int64_t high; /* for fewer than six seeds the smallest and the largest value. */
-    int64_t mean; /* Rounded towards 0. */
+    double mean;
 };
 
 /* Sorts `values`. All zeros if there are none. */

@@ -84,3 +84,10 @@ Test(bounds, a_lab_refuses_axes_without_effect)
     EXPECT_EXIT(2, "lab" FILE_ "--vary seed=1,2", "is set by --seeds");
     EXPECT_EXIT(2, "lab" FILE_ "--vary duration=7s --vary duration=8s", "is varied twice");
 }
+
+Test(bounds, shrinking_keeps_the_cause_of_an_outage)
+{
+    EXPECT_EXIT(0, "shrink" FILE_
+                   "--set 'expect.write_outage_max=<= 500ms' --budget 1000000 --out $D/min.json");
+    shell("grep -q 'faults\\|fates' $D/min.json && ! grep -q 100% $D/min.json");
+}

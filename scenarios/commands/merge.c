@@ -46,6 +46,9 @@ static void print_summary(const char *file, const struct merge *merge, size_t pa
 {
     printf("%s: %" PRIu64 " seeds from %zu parts, %" PRIu64 " failed\n", file, merge->seeds, parts,
            merge->failed);
+    if (merge->failed > 0) {
+        printf("`fallacy show %s` lists the failures.\n", file);
+    }
     if (merge->missing > 0) {
         printf("Missing: %" PRIu64 " seeds: %s. Run their parts again, then merge again.\n",
                merge->missing, merge->gaps);
@@ -63,6 +66,7 @@ static int report(const char *file, const struct merge *merge, size_t parts, boo
         result_json_u64(object, "parts", parts);
         result_json_u64(object, "seeds", merge->seeds);
         result_json_u64(object, "failed", merge->failed);
+        result_json_u64(object, "never_violated", merge->never_violated);
         result_json_u64(object, "missing", merge->missing);
         (void)cJSON_AddStringToObject(object, "missing_seeds", merge->gaps);
     } else {
@@ -98,7 +102,7 @@ static int merge_files(const char *const *words, size_t count, bool json)
         fprintf(stderr,
                 "fallacy merge: %s has %" PRIu64
                 " runs that no part has, and would be replaced. The "
-                "first file is the one that is made\n",
+                "first file is the output\n",
                 words[0], lost);
         output_discard(&output);
         return EXIT_INPUT;

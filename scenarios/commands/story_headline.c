@@ -12,6 +12,8 @@ struct spell {
     bool reads;
     size_t count;
     uint64_t total_ns;
+    uint64_t first_ns; /* When the first outage begins, and the last one ends. */
+    uint64_t last_ns;
     struct sim_outage longest;
 };
 
@@ -26,7 +28,8 @@ static struct spell spell_of(const struct sim_world *world, uint32_t group,
         const uint64_t length_ns = o->until_ns - o->from_ns;
         if (o->group == group && o->clients.scope == clients.scope &&
             o->clients.index == clients.index && o->reads == reads) {
-            spell.count++;
+            spell.first_ns = spell.count++ == 0 ? o->from_ns : spell.first_ns;
+            spell.last_ns = o->until_ns;
             spell.total_ns += length_ns;
             spell.longest =
                 length_ns > spell.longest.until_ns - spell.longest.from_ns ? *o : spell.longest;
@@ -61,12 +64,12 @@ static void print_spell(const struct sim_world *world, const struct spell *spell
             o->until_ns == now_ns ? "the end of the run" : story_time(o->until_ns, text[3]));
 }
 
-/* Have both about the same length? */
+/* Have both about the same length, and at the same time? */
 static bool is_alike(const struct spell *a, const struct spell *b)
 {
     const uint64_t more = a->total_ns > b->total_ns ? a->total_ns : b->total_ns;
     const uint64_t less = a->total_ns > b->total_ns ? b->total_ns : a->total_ns;
-    return more - less <= more / 4;
+    return more - less <= more / 4 && a->first_ns < b->last_ns && b->first_ns < a->last_ns;
 }
 
 /* Do the clients of a workload share a zone that has the same outages? */

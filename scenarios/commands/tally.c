@@ -48,18 +48,17 @@ static bool has_verdict(const struct sim_plan *plan, const struct over_seeds *o,
 void tally_add(struct tally *tally, const struct sweep_outcome *outcome)
 {
     const struct sim_plan *plan = &tally->scenario->plan;
-    if (outcome->impossible || outcome->signal) {
-        return;
-    }
+    const bool ended = !outcome->impossible && !outcome->signal;
     const uint64_t *measured = sweep_measures(plan, outcome);
     for (uint32_t i = 0; i < tally->scenario->over_seeds_count; i++) {
         const struct over_seeds *o = &tally->scenario->over_seeds[i];
         int64_t *value = &tally->values[i * tally->seeds + tally->count];
         if (o->kind == OVER_VERDICT) {
-            *value = has_verdict(plan, o, outcome);
+            *value = ended && has_verdict(plan, o, outcome);
             continue;
         }
-        const uint64_t is = measured[sim_measure_number(plan, &o->measure)];
+        const uint64_t is =
+            ended ? measured[sim_measure_number(plan, &o->measure)] : SIM_UNMEASURED;
         *value = o->kind == OVER_SHARE ? is != SIM_UNMEASURED && sim_bound_holds(&o->within, is)
                                        : (int64_t)is;
     }
@@ -84,7 +83,8 @@ bool tally_add_recorded(struct tally *tally, struct reading *reading)
     sqlite3_stmt *rows =
         reading_query(reading,
                       "select vector, (select json_group_array(verdict_id) from (select verdict_id "
-                      "from verdict where seed = m.seed order by check_id)) from measured m",
+                      "from verdict where seed = m.seed order by check_id)) from run m "
+                      "left join measured using (seed)",
                       error, sizeof error);
     int step = SQLITE_ERROR;
     while (outcome && rows && (step = sqlite3_step(rows)) == SQLITE_ROW &&
@@ -97,6 +97,7 @@ bool tally_add_recorded(struct tally *tally, struct reading *reading)
         for (uint32_t i = 0; verdicts && i < plan->check_count; i++) {
             outcome->verdicts[i].verdict = (uint32_t)take_number(&verdicts);
         }
+        outcome->impossible = !measures;
         tally_add(tally, outcome);
     }
     sqlite3_finalize(rows);

@@ -51,7 +51,12 @@ static bool run_with_other_chance(struct runner *runner, const struct confirm_re
                                   uint32_t number, struct confirm_count *count)
 {
     struct sim_world *world;
-    const uint64_t lead_ns = leads_ns[number / 2 % LEADS];
+    struct sim_measure measure;
+    /* A bound is judged at the end, so its cause may lie anywhere in the run. */
+    const size_t turn = number / 2 % LEADS;
+    const uint64_t lead_ns = sim_measure_find(r->plan, r->check, &measure)
+                                 ? r->at_ns / LEADS * (turn + 1)
+                                 : leads_ns[turn];
     enum runner_end end = runner_begin(runner, r->plan, r->seed, NULL, &world);
     if (end == RUNNER_UNTIL && r->at_ns > lead_ns) {
         end = runner_go(runner, world, r->at_ns - lead_ns);

@@ -68,7 +68,9 @@ static void take_bugs(struct sim_plan *plan, const struct sim_plan *present)
 {
     for (uint32_t i = 0; i < plan->node_count; i++) {
         for (uint32_t k = 0; k < present->node_count; k++) {
-            if (plan->nodes[i].kind && plan->nodes[i].kind == present->nodes[k].kind) {
+            if (plan->nodes[i].kind && plan->nodes[i].kind == present->nodes[k].kind &&
+                strcmp(plan->groups[plan->nodes[i].group].name,
+                       present->groups[present->nodes[k].group].name) == 0) {
                 plan->nodes[i].bugs = present->nodes[k].bugs;
             }
         }
@@ -196,6 +198,29 @@ static struct confirm_count sum_of(const struct confirm_count *counts)
     return all;
 }
 
+enum verdict { FIXED, NOT_FIXED, MOVED, NEVER_SEEN, UNTESTED };
+static const struct {
+    const char *name;
+    const char *words;
+} verdicts[] = {
+    [FIXED] = {"fixed", "Fixed, as far as these runs tell."},
+    [NOT_FIXED] = {"not_fixed", "Not fixed."},
+    [MOVED] = {"moved", "Moved, not fixed: the run itself passes, but a variant of it fails."},
+    [NEVER_SEEN] =
+        {"unknown",
+         "Not known: the failure itself was never seen. Give its recording, or --before PROGRAM."},
+    [UNTESTED] = {"unknown", "Not known: too few runs could have violated it."},
+};
+
+static enum verdict verdict_of(const struct failure *failure, const struct confirm_count *now)
+{
+    const struct confirm_count all = sum_of(now);
+    if (all.violated > 0) {
+        return now[CONFIRM_ITSELF].violated > 0 ? NOT_FIXED : MOVED;
+    }
+    return !failure->recorded ? NEVER_SEEN : all.runs - all.untested < 2 ? UNTESTED : FIXED;
+}
+
 static void print_counts(const char *words, const struct confirm_count *before, bool known,
                          const struct confirm_count *now)
 {
@@ -230,27 +255,21 @@ static void print_report(const struct failure *failure, const struct confirm_cou
         printf("Warning: some runs still violate %s; try --check %s.\n", all.other.text,
                all.other.text);
     }
+    if (failure->known[CONFIRM_CHANCE] &&
+        failure->counts[CONFIRM_CHANCE].violated + failure->counts[CONFIRM_TIMES].violated == 0) {
+        printf("Warning: the futures did not fail before the fix either; try more --futures.\n");
+    }
     if (parts > 0) {
         printf("Warning: the run differs from the recorded one from event %" PRIu64
                " on, long before the failure at event %" PRIu64
                ". It may no longer reach the critical moment.\n",
                parts, failure->event);
     }
-    if (now[CONFIRM_ITSELF].violated > 0) {
-        printf("Not fixed.\n");
-    } else if (all.violated > 0) {
-        printf("Moved, not fixed: the run itself passes, near ones do not.\n");
-    } else if (!failure->recorded) {
-        printf("Not known: no run violates it, but the failure itself was never seen. Give its "
-               "recording, or --before PROGRAM.\n");
-    } else if (all.untested == all.runs) {
-        printf("Not known: no run could have violated it.\n");
-    } else {
-        printf(
-            "Fixed, as far as these runs tell: a failure in more than %.1f %% of such runs would "
-            "have shown (95 %%).\n",
-            (double)interval_wilson(0, all.runs - all.untested).high_ppm / 1e4);
+    if (verdict_of(failure, now) == FIXED) {
+        printf("With 95 %% confidence, fewer than %.1f %% of such runs fail.\n",
+               (double)interval_wilson(0, all.runs - all.untested).high_ppm / 1e4);
     }
+    printf("%s\n", verdicts[verdict_of(failure, now)].words);
 }
 
 static cJSON *counts_json(const struct confirm_count *counts, const bool *known)
@@ -272,6 +291,7 @@ static bool print_json(const struct failure *failure, const struct confirm_count
 {
     cJSON *object = cJSON_CreateObject();
     (void)cJSON_AddStringToObject(object, "check", failure->check);
+    (void)cJSON_AddStringToObject(object, "verdict", verdicts[verdict_of(failure, now)].name);
     result_json_u64(object, "at_ns", failure->at_ns);
     (void)cJSON_AddItemToObject(object, "before", counts_json(failure->counts, failure->known));
     (void)cJSON_AddItemToObject(object, "now", counts_json(now, NULL));
@@ -309,9 +329,7 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
         if (before->program && (!recorded || fits_shrunk(&w->sets))) {
             judge_shrunk(w, &scenario->plan, before, failure, &now[CONFIRM_SHRUNK]);
         }
-        const struct confirm_count all = sum_of(now);
-        code = all.violated > 0 || all.untested == all.runs || !failure->recorded ? EXIT_UNMET
-                                                                                  : EXIT_MET;
+        code = verdict_of(failure, now) == FIXED ? EXIT_MET : EXIT_UNMET;
         if (!w->json) {
             print_report(failure, now, parts);
         } else if (!print_json(failure, now, parts)) {
@@ -349,7 +367,8 @@ static bool load_changed(const struct confirm_words *w, const struct recording_r
     return loaded;
 }
 
-/* If the fix is a --set, this program without it can stand in for --before. */
+/* This program stands in for --before if it still repeats the failure, as when the fix is a --set.
+ */
 static int confirm_recorded(const struct confirm_words *w, const struct reading_run *recorded,
                             struct failure *failure)
 {
@@ -365,8 +384,7 @@ static int confirm_recorded(const struct confirm_words *w, const struct reading_
     struct scenario scenario = {0};
     struct failure again = {.event = 0};
     int code = EXIT_INPUT;
-    const bool repeats = (w->before || w->sets.count > 0) &&
-                         dprintf(descriptor, "%s", run->scenario_text) > 0 &&
+    const bool repeats = dprintf(descriptor, "%s", run->scenario_text) > 0 &&
                          before_find_failure(&before, failure->check, &again);
     before.program = repeats ? before.program : NULL;
     if (w->before && !repeats) {
@@ -412,7 +430,8 @@ static bool choose_failure(const struct confirm_words *w, struct before before,
         return true;
     }
     if (w->before) {
-        fprintf(stderr, "fallacy confirm: %s violates nothing with this seed\n", w->before);
+        fprintf(stderr, "fallacy confirm: %s violates nothing with this seed, or does not run\n",
+                w->before);
     } else if (!w->check) {
         fprintf(stderr, "fallacy confirm: which failure? This run has none. Give its recording, or "
                         "the program without the fix: --before PROGRAM\n");

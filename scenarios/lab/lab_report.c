@@ -137,12 +137,28 @@ static void print_unmet(const struct lab *lab, void *stream)
     }
 }
 
+/* The seeds without a value are often the worst, so a median without them must say so. */
+static void print_unmeasured(const struct lab *lab, void *stream)
+{
+    for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
+        for (uint32_t m = 0; m < lab->measure_count; m++) {
+            const size_t count = lab_sample(lab, cell, m, cell).count;
+            if (count > 0 && count < lab->cells[cell].done) {
+                fprintf(stream,
+                        "Row %" PRIu32 ": %s has a value in only %zu of %" PRIu64 " seeds.\n",
+                        cell + 1, lab->measures[m], count, lab->cells[cell].done);
+            }
+        }
+    }
+}
+
 static void measures_text(const struct lab *lab, void *stream)
 {
     fprintf(stream, "medians %s; `met`: seeds that met the scenario's `expect`\n\n",
             lab_seed_count(lab) >= SAMPLE_INTERVAL_MIN ? "and their 95 % intervals"
                                                        : "(95 % intervals need 6 seeds)");
     print_medians(lab, stream);
+    print_unmeasured(lab, stream);
     print_differences(lab, stream);
 }
 
@@ -208,7 +224,7 @@ void lab_report_csv(const struct lab *lab, void *stream)
             }
             fprintf(stream, "%s,%zu", lab->names[m].text, s.count);
             put_csv_median(&s, stream);
-            put_csv_number(s.count > 0, s.mean, stream);
+            fprintf(stream, s.count > 0 ? ",%.3f" : ",", s.mean);
             put_csv_median(&d, stream);
             fputc('\n', stream);
         }
@@ -228,7 +244,8 @@ static void add_sample(cJSON *object, const struct sample *s)
     add_number(object, "median", s->count > 0, s->median);
     add_number(object, "low", sample_has_interval(s), s->low);
     add_number(object, "high", sample_has_interval(s), s->high);
-    add_number(object, "mean", s->count > 0, s->mean);
+    (void)cJSON_AddItemToObject(object, "mean",
+                                s->count > 0 ? cJSON_CreateNumber(s->mean) : cJSON_CreateNull());
 }
 
 static cJSON *cell_json(const struct lab *lab, uint32_t cell)

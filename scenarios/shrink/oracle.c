@@ -54,6 +54,15 @@ static uint64_t operations_of(const struct sim_world *world, uint64_t until_ns)
     return operations;
 }
 
+/* A cluster that never starts violates almost any bound, but not for the reason that is sought. */
+static bool has_started(const struct sim_world *world)
+{
+    struct sim_metrics m;
+    sim_world_metrics(world, &m);
+    return m.operations_ok > 0 && m.first_leader_ns < sim_world_plan(world)->duration_ns &&
+           m.first_leader_ns <= m.first_fault_ns;
+}
+
 static bool fails(struct shrink *s, const struct sim_plan *plan, uint64_t seed,
                   struct shrink_failure *failure)
 {
@@ -71,7 +80,8 @@ static bool fails(struct shrink *s, const struct sim_plan *plan, uint64_t seed,
     const struct sim_plan_check *target = shrink_target_of(s, plan);
     const struct sim_check_state *state =
         target ? sim_world_check(world, target->group, target->check) : NULL;
-    if (end != RUNNER_DONE || !state || !fits(&s->target, state)) {
+    if (end != RUNNER_DONE || !state || !fits(&s->target, state) ||
+        (s->target.starts && !has_started(world))) {
         return false;
     }
     *failure = (struct shrink_failure){.at_ns = state->at_ns,
@@ -315,8 +325,10 @@ bool shrink_first(struct shrink *s, const struct sim_plan *plan, uint64_t seed, 
         return false;
     }
     const struct sim_check_state *state = sim_world_check(world, found->group, found->check);
-    s->target = (struct shrink_target){.check = sim_check_name(plan, found->group, found->check),
-                                       .verdict = verdict_of(state)};
+    s->target =
+        (struct shrink_target){.check = sim_check_name(plan, found->group, found->check),
+                               .starts = sim_check_is_bound(found->check) && has_started(world),
+                               .verdict = verdict_of(state)};
     if (found->check == SIM_CHECK_CRASH_FREE) {
         (void)snprintf(s->target.crash, sizeof s->target.crash, "%s", state->detail);
     }

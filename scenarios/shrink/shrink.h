@@ -27,6 +27,7 @@ struct shrink_size {
 
 /* The failure that must stay the same. */
 struct shrink_target {
+    bool starts;                 /* It is a bound, and the cluster worked before it failed. */
     struct sim_check_name check; /* Good for every plan that still has its group. */
     uint32_t verdict;            /* SIM_VIOLATED, or SIM_STUCK of what demands progress. */
     char crash[SIM_DETAIL_MAX];  /* crash_free: its detail; else "". */

@@ -213,7 +213,7 @@ static bool try_loss(struct shrink *s)
 
 bool shrink_tidy(struct shrink *s)
 {
-    bool changed = try_loss(s);
+    bool changed = !s->target.starts && try_loss(s); /* More loss is a new cause. */
     while (try_plan(s, links_into_topology)) {
         changed = true;
     }

@@ -191,6 +191,7 @@ static void record(struct sim_world *world, const struct sim_activation *a, bool
     }
     for (uint32_t id = 0; id < world->node_count; id++) {
         if (sim_set_has(a->targets, id)) {
+            sim_leadership_hit(world, id, f->kind);
             sim_world_record(world, SIM_REC_FAULT, id, peer, f->kind, 0, a->fault, on);
         }
     }

@@ -6,6 +6,7 @@ struct sim_leadership {
     uint32_t leaders;  /* Now; several if one does not know its successor yet. */
     bool begun;        /* The group has had a leader, */
     uint64_t first_ns; /* first at this time. */
+    uint64_t due_ns;   /* A second after the first fault that stops or cuts off a node; 0: none. */
     uint64_t begin_ns; /* The end of its start-up; 0 if that counts as an outage. */
     uint64_t since_ns; /* If there is none now: since when. */
     uint64_t longest_ns;
@@ -25,13 +26,15 @@ static void note_gap(struct sim_leadership *l, uint64_t length_ns)
     l->longest_ns = length_ns > l->longest_ns ? length_ns : l->longest_ns;
 }
 
-/* Is the time until a first leader, who is elected now, an outage and no mere start-up? */
-static bool was_held_up(const struct sim_world *world)
+void sim_leadership_hit(struct sim_world *world, uint32_t node, uint32_t fault_kind)
 {
-    const uint64_t *faults = world->metrics.faults_of_kind;
-    const bool hit = faults[SIM_FAULT_CRASH] || faults[SIM_FAULT_KILL] || faults[SIM_FAULT_PAUSE] ||
-                     faults[SIM_FAULT_PARTITION];
-    return world->phase > 0 || (hit && world->now_ns - world->metrics.first_fault_ns >= SIM_S);
+    const bool stops = fault_kind == SIM_FAULT_CRASH || fault_kind == SIM_FAULT_KILL ||
+                       fault_kind == SIM_FAULT_PAUSE || fault_kind == SIM_FAULT_PARTITION ||
+                       fault_kind == SIM_FAULT_FIREWALL;
+    if (stops && node < world->server_count) {
+        struct sim_leadership *l = &world->leadership[world->plan->nodes[node].group];
+        l->due_ns = l->due_ns ? l->due_ns : world->now_ns + SIM_S;
+    }
 }
 
 void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
@@ -46,7 +49,7 @@ void sim_leadership_gained(struct sim_world *world, const struct sim_env *env)
     } else {
         l->begun = true;
         l->first_ns = world->now_ns;
-        if (was_held_up(world)) {
+        if (world->phase > 0 || (l->due_ns > 0 && world->now_ns >= l->due_ns)) {
             note_gap(l, world->now_ns);
         } else {
             l->begin_ns = world->now_ns;

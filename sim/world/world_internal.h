@@ -481,7 +481,9 @@ bool sim_leadership_init(struct sim_world *world);
 /* A node has become leader; it no longer leads, because it has stepped down or is down. */
 void sim_leadership_gained(struct sim_world *world, const struct sim_env *env);
 void sim_leadership_lost(struct sim_world *world, const struct sim_env *env);
-/* When a group had its first leader; 0 if it had none before the faults ended. */
+/* A fault has hit a node. If it delays the first leader, the start-up counts as an outage. */
+void sim_leadership_hit(struct sim_world *world, uint32_t node, uint32_t fault_kind);
+/* When a group had its first leader; 0 if it had none, or a fault delayed that leader. */
 uint64_t sim_leadership_begin_ns(const struct sim_world *world, uint32_t group);
 void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *metrics);
 
