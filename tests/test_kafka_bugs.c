@@ -56,8 +56,10 @@ static bool passes_clean(const struct corpus_row *row, const char *file, uint64_
         const struct sim_plan_check *c = &s.plan.checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
         const bool meant = sim_check_is_called(&s.plan, c, corpus_bug(row->bug)->check);
-        cr_expect(!state->violated || (!meant && outcome_is_finding(c->expected)),
-                  "%s without a bug, seed %d: %s", file, (int)seed, state->detail);
+        /* The other expectations of a script describe the harm that its bug does. */
+        const bool may_fail = !meant && (file == row->scenario || outcome_is_finding(c->expected));
+        cr_expect(!state->violated || may_fail, "%s without a bug, seed %d: %s", file, (int)seed,
+                  state->detail);
         exercised = exercised || (meant && state->verdict == SIM_HOLDS);
     }
     corpus_close(&s, &runner);

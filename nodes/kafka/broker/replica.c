@@ -71,7 +71,10 @@ static void take_replicas(struct kafka_replica *r, const struct kafka_partition_
 static void begin_epoch(struct kafka_replica *r, struct sim_env *env,
                         const struct kafka_around *around, const struct kafka_partition_info *info)
 {
-    const bool was_leader = r->role == KAFKA_LEADER && r->followers;
+    /* If it has skipped an epoch, another broker may have led, and the followers may have
+     * truncated. Their old offsets would then commit records that they no longer have. */
+    const bool was_leader =
+        r->role == KAFKA_LEADER && r->followers && info->leader_epoch == r->leader_epoch + 1;
     if (!r->followers) {
         r->followers = sim_alloc(env, KAFKA_REPLICAS_MAX * sizeof *r->followers);
     }

@@ -26,15 +26,28 @@ static struct kafka_connection *connection_of(struct kafka_requests *q, struct s
 
 /* ---- Quotas -------------------------------------------------------------------------------- */
 
+/* Kafka averages over at least all windows but the current one, which allows such a burst. */
+static uint64_t burst_seconds(const struct sim_env *env)
+{
+    return (uint64_t)(sim_setting(env, KAFKA_SET_QUOTA_WINDOWS) - 1) *
+           (uint64_t)sim_setting(env, KAFKA_SET_QUOTA_WINDOW);
+}
+
+uint32_t kafka_fetch_limit(const struct sim_env *env, uint32_t max_bytes)
+{
+    const uint64_t rate = (uint64_t)sim_setting(env, KAFKA_SET_CONSUMER_RATE);
+    return rate < max_bytes && burst_seconds(env) <= max_bytes / rate
+               ? (uint32_t)(rate * burst_seconds(env))
+               : max_bytes;
+}
+
 void kafka_quota_use(struct kafka_quota *quota, const struct sim_env *env, uint32_t rate,
                      uint64_t size_bytes)
 {
     if (sim_setting(env, rate) == KAFKA_UNLIMITED) {
         return;
     }
-    /* Kafka averages over at least all windows but the current one, which allows such a burst. */
-    const uint64_t burst_s = (uint64_t)(sim_setting(env, KAFKA_SET_QUOTA_WINDOWS) - 1) *
-                             (uint64_t)sim_setting(env, KAFKA_SET_QUOTA_WINDOW);
+    const uint64_t burst_s = burst_seconds(env);
     const uint64_t now_ns = sim_monotonic_ns(env);
     quota->full_ns = (quota->full_ns > now_ns ? quota->full_ns : now_ns) +
                      sim_muldiv64(size_bytes, SIM_S, (uint64_t)sim_setting(env, rate));

@@ -28,6 +28,8 @@ struct kafka_requests {
 /* `rate` is the index of a setting in bytes per second. */
 void kafka_quota_use(struct kafka_quota *quota, const struct sim_env *env, uint32_t rate,
                      uint64_t size_bytes);
+/* `max_bytes` of a consumer's fetch, cut to the burst that its quota allows. */
+uint32_t kafka_fetch_limit(const struct sim_env *env, uint32_t max_bytes);
 /* Use a client's quota; `rate` is KAFKA_SET_PRODUCER_RATE or KAFKA_SET_CONSUMER_RATE. */
 void kafka_charge(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t rate,
                   uint64_t size_bytes);

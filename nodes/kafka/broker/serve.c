@@ -79,14 +79,15 @@ static bool put_batches(struct kafka_broker *b, struct sim_env *env, struct read
     struct kafka_out *out = &reader->out;
     const bool consumer = reader->header.replica < 0;
     const struct kafka_out before = *out;
-    if (out->padding >
-        (consumer ? CONSUMER_ANSWER_BYTES : sim_setting(env, KAFKA_SET_RESPONSE_BYTES))) {
+    if (out->padding > (consumer ? kafka_fetch_limit(env, CONSUMER_ANSWER_BYTES)
+                                 : sim_setting(env, KAFKA_SET_RESPONSE_BYTES))) {
         return false;
     }
-    kafka_log_read(
-        &r->log, env, offset, end,
-        consumer ? CONSUMER_PARTITION_BYTES : (uint32_t)sim_setting(env, KAFKA_SET_FETCH_BYTES),
-        reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M60_ABORTED_READ), out);
+    kafka_log_read(&r->log, env, offset, end,
+                   consumer ? kafka_fetch_limit(env, CONSUMER_PARTITION_BYTES)
+                            : (uint32_t)sim_setting(env, KAFKA_SET_FETCH_BYTES),
+                   reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M60_ABORTED_READ),
+                   out);
     sim_put32(out->bytes + before.size - 4, out->size - before.size);
     if (consumer) {
         sim_tell(

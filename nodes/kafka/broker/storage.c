@@ -142,8 +142,8 @@ void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
 {
     uint32_t size_bytes = 0;
     const uint8_t *marker = sim_disk_read(env, KAFKA_FILE_SHUTDOWN, 0, &size_bytes);
+    /* The marker may stay: once the broker has registered again, its epoch no longer matches. */
     b->previous_epoch = marker && size_bytes == 8 ? (int64_t)sim_get64(marker) : -1;
-    sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0); /* The next stop may not be clean. */
     write_back_in(b, env, kafka_phase(env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
     sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
     sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
