@@ -122,6 +122,7 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
         {"INVALID_REPLICA_ASSIGNMENT", {TOPIC "--replica-assignment 1:5"}},
         {"INVALID_PARTITIONS", {TOPIC "--partitions"}},
         {"INVALID_CONFIG", {TOPIC "--config min.insync.replicas=0"}},
+        {"INVALID_RECORD", {TOPIC "--config cleanup.policy=compact"}},
         {"INVALID_TOPIC_EXCEPTION", {TOPIC "--topic a/b"}},
         {"UNKNOWN_TOPIC_OR_PARTITION", {PRODUCER "topic=other"}},
         {"ConfigException", {PRODUCER "transactional.id=x", PRODUCER "acks=1"}},
@@ -224,6 +225,10 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
                             "controlled_shutdown") ", {'at': '11s', 'crash': 'b1', 'for': '1s'}, "
                                                    "{'at': '13s', 'restart': 'b1'}]",
          "expect={'acked_kept': 'holds', 'committed_kept': 'holds'}"},
+        {"title=before 3.7 a write that waits while the ISR shrinks fails after its append",
+         "duration=20s", BROKER "kafka.version=kraft-3.6", BROKER "min.insync.replicas=3",
+         "faults=[{'at': '6s', 'kill': 'b3'}]",
+         "expect={'not_enough_replicas_after_append': 5, 'no_duplicates': 'holds'}"},
         {"title=partitions are judged without any controller",
          "faults=[{'at': '9s', 'crash': ['c', 'b1']}]", "expect={'writable': 'violated'}"},
         {"title=reads_stable accepts read_committed", CONSUMER,

@@ -29,6 +29,8 @@ static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
     [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
     [KAFKA_TELL_TRUNCATED] = {.name = "truncated", .fields = truncated_fields},
     [KAFKA_TELL_SERVED] = {.name = "served", .fields = served_fields, .quiet = true},
+    [KAFKA_TELL_SHRUNK] = {"isr_shrinks", (const char *const[]){"partition", NULL}, true},
+    [KAFKA_TELL_REFUSED] = {"refused", (const char *const[]){"error", NULL}, true},
     [KAFKA_TELL_HALTED] = {.name = "disk_error"},
     [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
 
@@ -162,9 +164,13 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
     }
 }
 
-static void tell_committed(struct kafka_slot *slot, struct sim_env *env)
+static void tell_changes(const struct kafka_broker *b, struct kafka_slot *slot, struct sim_env *env)
 {
     const struct kafka_replica *r = &slot->replica;
+    if (r->role == KAFKA_LEADER && (slot->told_isr & ~r->isr)) {
+        sim_tell(env, KAFKA_TELL_SHRUNK, (uint64_t[]){r->partition}, 1);
+    }
+    slot->told_isr = r->role == KAFKA_LEADER ? r->isr : b->image.partitions[r->partition].isr;
     if (r->role == KAFKA_LEADER && r->log.hw != slot->told_hw && r->log.hw > r->log.start) {
         slot->told_hw = r->log.hw;
         sim_log_moved(env, r->partition);
@@ -184,7 +190,7 @@ static void settle(struct kafka_broker *b, struct sim_env *env)
         kafka_settle_produces(b, env);
         kafka_settle_fetches(b, env);
         for (; done < end; done++) {
-            tell_committed(kafka_slot(b, b->touched[done]), env);
+            tell_changes(b, kafka_slot(b, b->touched[done]), env);
         }
     }
     b->touched_count = 0;

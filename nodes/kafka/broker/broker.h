@@ -49,7 +49,9 @@ enum kafka_broker_tell {
     KAFKA_TELL_TRUNCATED, /* partition, old end, new end, old high watermark */
     KAFKA_TELL_SERVED, /* partition, first offset and limit of a consumer's fetch, 1: read_committed
                         */
-    KAFKA_TELL_HALTED, /* After a disk error. */
+    KAFKA_TELL_SHRUNK, /* partition: its leader has learned of a smaller ISR. */
+    KAFKA_TELL_REFUSED,            /* The error that a batch is answered with. */
+    KAFKA_TELL_HALTED,             /* After a disk error. */
     KAFKA_TELL_COMMITTED,          /* partition, high_watermark */
     KAFKA_TELL_CONTROLLER_ELECTED, /* In ZooKeeper mode: controller_epoch, zxid */
     KAFKA_TELL_CONTROLLER_READY,   /* controller_epoch: it has loaded the metadata. */
@@ -87,12 +89,13 @@ enum kafka_broker_file { KAFKA_FILE_WATERMARKS, KAFKA_FILE_SHUTDOWN, KAFKA_FILE_
 
 struct kafka_slot { /* A partition that has a replica here. */
     struct kafka_replica replica;
-    bool stopped;            /* No more fetches until new metadata arrives. */
-    bool truncating;         /* It must ask OffsetForLeaderEpoch before it fetches. */
-    bool matched;            /* A fetch has succeeded in this leader epoch. */
-    int32_t asked_epoch;     /* The leader epoch at the time of its last request. */
-    int64_t unflushed;       /* Records, for flush.messages. */
-    int64_t told_hw;         /* The last one reported to the checks. */
+    bool stopped;        /* No more fetches until new metadata arrives. */
+    bool truncating;     /* It must ask OffsetForLeaderEpoch before it fetches. */
+    bool matched;        /* A fetch has succeeded in this leader epoch. */
+    int32_t asked_epoch; /* The leader epoch at the time of its last request. */
+    int64_t unflushed;   /* Records, for flush.messages. */
+    int64_t told_hw;     /* The last one reported to the checks. */
+    kafka_set told_isr;
     bool touched;            /* In the list of changed partitions. */
     uint64_t fetch_after_ns; /* No fetch before this time. */
 };

@@ -25,6 +25,9 @@ static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, u
         kafka_put32(&out, parts[i].error);
         kafka_put32(&out, parts[i].epoch);
         kafka_put64(&out, parts[i].base);
+        if (parts[i].error && message == KAFKA_PRODUCE) {
+            sim_tell(env, KAFKA_TELL_REFUSED, (uint64_t[]){(uint64_t)parts[i].error}, 1);
+        }
     }
     kafka_tell_broker(b, env, node, message + 1, &out);
     sim_release(env, out.bytes);

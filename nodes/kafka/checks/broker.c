@@ -9,7 +9,21 @@
 
 /* ---- Writes at the end --------------------------------------------------------------------- */
 
-enum { OFFLINE, REFUSING, UNDER_REPLICATED, REASSIGNING, UNREADABLE, HALTED };
+enum {
+    OFFLINE,
+    REFUSING,
+    UNDER_REPLICATED,
+    REASSIGNING,
+    UNREADABLE,
+    HALTED,
+    ELECTIONS,
+    UNCLEAN,
+    SHRINKS,
+    TRUNCATED,
+    BEFORE_APPEND,
+    AFTER_APPEND,
+    FIGURES
+};
 static const struct sim_figure writable_figures[] = {
     [OFFLINE] = {"offline_partitions", "partitions without a leader at the end", false},
     [REFUSING] = {"refusing_partitions",
@@ -20,7 +34,19 @@ static const struct sim_figure writable_figures[] = {
                      false},
     [UNREADABLE] = {"unreadable_records", "records above their leader's high watermark at the end",
                     false},
-    [HALTED] = {"brokers_halted", "times that a full or failing disk has stopped a broker", false}};
+    [HALTED] = {"brokers_halted", "times that a full or failing disk has stopped a broker", false},
+    [ELECTIONS] = {"partition_elections", "times that another broker has begun to lead a partition",
+                   false},
+    [UNCLEAN] = {"unclean_elections",
+                 "leaders that began without the certainty of having all committed records", false},
+    [SHRINKS] = {"isr_shrinks", "times that the ISR of a partition with a leader has lost members",
+                 false},
+    [TRUNCATED] = {"truncated_records",
+                   "records that followers have truncated, summed over replicas", false},
+    [BEFORE_APPEND] = {"not_enough_replicas",
+                       "attempts to write a batch that got NOT_ENOUGH_REPLICAS", false},
+    [AFTER_APPEND] = {"not_enough_replicas_after_append",
+                      "attempts that got NOT_ENOUGH_REPLICAS_AFTER_APPEND", false}};
 
 /* The most complete metadata of any broker, for a cluster whose controllers are down. NULL: none is
  * up. */
@@ -60,17 +86,31 @@ static const struct kafka_replica *leader_of(const struct sim_checker *checker, 
     return slot && slot->replica.role == KAFKA_LEADER ? &slot->replica : NULL;
 }
 
+/* Count events. The check's map has the last leader of each partition, plus 1. */
 static void writable_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    if (told->kind == &kafka_broker_kind && told->tell == KAFKA_TELL_HALTED) {
-        sim_checker_figure(checker, HALTED, ++*(uint64_t *)state);
+    uint64_t *counts = state;
+    const uint64_t *words = told->words;
+    const uint32_t tell = told->kind == &kafka_broker_kind ? told->tell : KAFKA_BROKER_TELLS;
+    if (tell == KAFKA_TELL_LEADER) {
+        const uint64_t last = sim_checker_get(checker, words[0], 0);
+        sim_checker_put(checker, words[0], 0, told->node + 1);
+        counts[ELECTIONS] += last && last != told->node + 1;
+        counts[UNCLEAN] += words[3];
+    } else if (tell == KAFKA_TELL_TRUNCATED && words[1] > words[2]) {
+        counts[TRUNCATED] += words[1] - words[2];
+    } else if (tell == KAFKA_TELL_REFUSED) {
+        counts[BEFORE_APPEND] += words[0] == KAFKA_NOT_ENOUGH_REPLICAS;
+        counts[AFTER_APPEND] += words[0] == KAFKA_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
     }
+    counts[SHRINKS] += tell == KAFKA_TELL_SHRUNK;
+    counts[HALTED] += tell == KAFKA_TELL_HALTED;
 }
 
 static void writable_finish(void *state, struct sim_checker *checker)
 {
     const struct kafka_image *image = metadata(checker);
-    uint64_t counts[HALTED] = {0};
+    uint64_t *counts = state;
     for (uint32_t i = 0; image && i < image->partition_count; i++) {
         const struct kafka_partition_info *p = &image->partitions[i];
         const struct kafka_replica *leader = leader_of(checker, i, p->leader);
@@ -81,7 +121,7 @@ static void writable_finish(void *state, struct sim_checker *checker)
         counts[UNREADABLE] += leader ? (uint64_t)(leader->log.leo - leader->log.hw) : 0;
         sim_checker_exercise(checker);
     }
-    for (uint32_t i = 0; i < HALTED; i++) {
+    for (uint32_t i = 0; i < FIGURES; i++) {
         sim_checker_figure(checker, i, counts[i]);
     }
     if (counts[OFFLINE] + counts[REFUSING] > 0) {
@@ -157,10 +197,10 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
      .figure_count = 1},
     {.name = "writable",
      .summary = "At the end every partition has a leader that takes writes with acks=all.",
-     .state_bytes = sizeof(uint64_t),
+     .state_bytes = FIGURES * sizeof(uint64_t),
      .told = writable_told,
      .finish = writable_finish,
      .figures = writable_figures,
-     .figure_count = sizeof writable_figures / sizeof *writable_figures},
+     .figure_count = FIGURES},
     KAFKA_LEDGER_CHECKS,
 };

@@ -57,7 +57,7 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
                                    "KAFKA-10706", "writable"},
     [KAFKA_M08_STATE_OF_DIVERGING] = {"M08_state_of_diverging",
                                       "A leader counts what a follower has that diverges from it.",
-                                      "KAFKA-13141", "committed_kept"},
+                                      "KAFKA-13141", "high_watermark_safe"},
     [KAFKA_M09_LATE_TRUNCATION] =
         {"M09_trunc_after_fetcher_removed",
          "A replica truncates on a late answer to its fetch, even if it leads by now.",
@@ -77,7 +77,7 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
     [KAFKA_M16_HW_BELOW_MIN_ISR] = {"M16_hw_below_min_isr",
                                     "The high watermark rises with fewer in-sync replicas than "
                                     "min.insync.replicas.",
-                                    "KAFKA-15583", "committed_kept"},
+                                    "KAFKA-15583", "high_watermark_safe"},
     [KAFKA_M18_HW_BY_COMMITTED_ISR] =
         {"M18_hw_committed_isr",
          "A leader commits without a follower that it has asked the controller to add to the ISR.",

@@ -162,6 +162,11 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
                          "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not "
                          "create %.100s",
                          plan->texts[topic]);
+        } else if (topic >= 0 && kafka_value(node, "keys") == 0 &&
+                   kafka_topic_get(&order.topic, KAFKA_CONFIG_COMPACT, false)) {
+            kafka_refuse(
+                review, "keys",
+                "INVALID_RECORD: a compacted topic takes only records with keys; set \"keys\"");
         }
     }
     for (size_t i = 0; i < sizeof internal / sizeof *internal; i++) {
