@@ -2,6 +2,7 @@
 // something only on an idle machine, so a missed target is printed and fails nothing.
 import { statSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { sum } from '../src/base/collections';
 import { quantile } from '../src/base/statistics';
 import { fallacy, fileOf, INCIDENT, playground, TWIN, written } from './program';
 import { type Reader, test } from './reader';
@@ -11,6 +12,15 @@ const median = (values: number[]) => quantile(values, 0.5) ?? Number.NaN;
 function print(what: string, value: number, unit: string, most?: number) {
   const target = most ? `, at most ${most}${value > most ? ': MISSED' : ''}` : '';
   console.log(`${what}: ${Math.round(value)} ${unit}${target} (load ${loadavg()[0].toFixed(1)})`);
+}
+
+/** The cpu time of the page and its workers, which other load distorts less than the wall time. */
+async function cpuMs({ page }: Reader): Promise<number> {
+  const session = await page.context().browser()?.newBrowserCDPSession();
+  const processes = (await session?.send('SystemInfo.getProcessInfo'))?.processInfo ?? [];
+  return (
+    1000 * sum(processes.filter(({ type }) => type === 'renderer').map(({ cpuTime }) => cpuTime))
+  );
 }
 
 const incident = () => written('incident.html', 'report', fileOf(INCIDENT));
@@ -23,8 +33,11 @@ function recordingPage(name: string, scenario: string, duration: string) {
 /** From the start of the navigation to the frame after the diagram's first; the median of three. */
 async function firstPicture(reader: Reader, what: string, file: string, mostMs: number) {
   const times = [];
+  const cpuTimes = [];
   for (let i = 0; i < 3; i++) {
     await reader.page.goto('about:blank');
+    await reader.page.waitForTimeout(1000);
+    const beforeMs = await cpuMs(reader);
     await reader.page.goto(`file://${file}`, { waitUntil: 'commit' });
     times.push(
       await reader.page.evaluate(async () => {
@@ -34,9 +47,11 @@ async function firstPicture(reader: Reader, what: string, file: string, mostMs: 
         return performance.now();
       }),
     );
+    cpuTimes.push((await cpuMs(reader)) - beforeMs);
   }
   const events = (await reader.page.locator('footer').innerText()).match(/[\d,]+ events/g);
   print(`${what}, ${events?.join(' and ')}`, median(times), 'ms', mostMs);
+  print('  cpu time of all threads', median(cpuTimes), 'ms');
 }
 
 test('sizes', () => {

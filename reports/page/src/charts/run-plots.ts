@@ -3,6 +3,7 @@ import { range } from '../base/collections';
 import { dollars, duration, instant, number, offset, percent } from '../base/format';
 import { clamp, contains, lengthNs, SECOND } from '../base/span';
 import { quantile } from '../base/statistics';
+import { served } from '../diagram/marks/operations';
 import { clockOffsetNs } from '../engine';
 import type { Operation, RunData, Span } from '../engine/types';
 import type { Plot } from './plot';
@@ -114,7 +115,7 @@ function binsOf(operations: Operation[], view: Span, binCount: number): Bin[] {
   for (const operation of operations) {
     const bin = bins[Math.min(binCount - 1, Math.floor((operation.endNs - view.fromNs) / widthNs))];
     bin.ended.push(operation);
-    if (operation.outcome === 'ok') bin.succeeded.push(operation);
+    if (served(operation)) bin.succeeded.push(operation);
   }
   return bins;
 }

@@ -2,7 +2,7 @@
 import { groupBy, unique } from '../base/collections';
 import { Checkbox, Disclosure, Field, Select } from '../base/controls';
 import type { Group, Run, Setting } from '../engine/types';
-import { matrixOf, scenarioOf } from '../words/premise';
+import { matrixOf, splitSet } from '../words/premise';
 import { changeSetting } from './changes';
 
 const SUGGESTIONS_MAX = 5;
@@ -18,7 +18,11 @@ function SettingRow({ run, setting }: { run: Run; setting: Setting }) {
     <div class={value.length > 16 ? 'setting wide' : 'setting'} title={summary}>
       <span>{name}</span>
       {choices.length ? (
-        <Select {...control} options={unique([...choices, value])} />
+        <Select
+          {...control}
+          options={unique([...choices, value])}
+          words={(text) => text || 'default'}
+        />
       ) : (
         <Field {...control} />
       )}
@@ -43,7 +47,7 @@ function Bugs({ run, group, on }: { run: Run; group: Group; on: boolean }) {
 /** The choice among a scenario's `systems`, if it has any. */
 function systemSetting(run: Run): Setting[] {
   const choices = matrixOf(run).system?.map(String);
-  const value = String(scenarioOf(run).system ?? '');
+  const value = new Map(run.spec.sets.map(splitSet)).get('system')?.replaceAll('"', '') ?? '';
   return choices
     ? [{ name: 'system', path: 'system', summary: '', value, choices, isDefault: false }]
     : [];

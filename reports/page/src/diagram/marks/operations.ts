@@ -14,13 +14,22 @@ const PAINTS = {
   failed: { fill: 'background', stroke: 'failure', width: 1.2 },
   'in doubt': { fill: 'background', stroke: 'failure', width: 1.2, dash: [3, 2] },
   'stale read': { fill: 'failure' },
+  mismatch: { fill: 'background', stroke: 'success', width: 1.2 },
   pending: { fill: 'background', stroke: 'follower' },
 } satisfies Record<string, Paint>;
 
 const OUTCOMES = { ok: 'succeeded', fail: 'failed', info: 'in doubt', open: 'pending' } as const;
 
-export const outcomeOf = (operation: Operation) =>
-  operation.stale ? 'stale read' : OUTCOMES[operation.outcome];
+/** A compare-and-set that finds another value was served, so it is no sign of trouble. */
+export const served = ({ outcome, name, server }: Operation) =>
+  outcome === 'ok' || (outcome === 'fail' && name === 'cas' && server >= 0);
+
+export function outcomeOf(operation: Operation) {
+  if (operation.stale) return 'stale read';
+  return operation.outcome === 'fail' && served(operation)
+    ? 'mismatch'
+    : OUTCOMES[operation.outcome];
+}
 
 const byClient = memoize(
   (run: RunData) =>
@@ -42,7 +51,10 @@ function drawBoxes(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operati
     pen.box(box, { ...PAINTS[outcome], radius: 2.5 });
     if (outcome === 'pending') continue;
     pen.marks.add(outcome);
-    const type: Type = { colour: outcome === 'succeeded' ? 'text' : 'failure', size: 10 };
+    const type: Type = {
+      colour: served(operation) && !operation.stale ? 'text' : 'failure',
+      size: 10,
+    };
     const inside: Type = operation.stale ? { ...type, colour: 'background' } : type;
     if (scene.vertical || box[2] > 40)
       labelBar(pen, scene, box, [operation.text, operation.name], inside, type);
@@ -59,7 +71,7 @@ function drawBand(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operatio
     if (operation.outcome === 'open' || operation.endNs > scene.curtainNs) continue;
     const bin = Math.floor((scale.pixel(operation.invokeNs) - scale.start) / BIN_PIXELS);
     all[bin]++;
-    if (operation.outcome !== 'ok') failed[bin]++;
+    if (!served(operation)) failed[bin]++;
     else if (operation.stale) stale[bin]++;
   }
   // Failures rise above the lane's centre and successes hang below it, so colour is not needed.

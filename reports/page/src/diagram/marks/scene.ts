@@ -37,6 +37,7 @@ export const MARKS = [
   'paused',
   'fault',
   'succeeded',
+  'mismatch',
   'failed',
   'in doubt',
   'failed or in doubt',
