@@ -202,6 +202,24 @@ Test(kafka_cluster, plans_the_runbook_of_an_incident)
     cr_expect_null(strstr(strstr(output, "This order"), "events-"), "%s", output);
 }
 
+Test(kafka_cluster, warns_if_brokers_take_the_quorum_with_them)
+{
+    shell("echo controller.quorum.voters=1@a:1,4@b:1,7@c:1 >$D/properties");
+    EXPECT_EXIT(0, IMPORT " --properties $D/properties");
+    EXPECT_EXIT(0, "kafka what-if $D/c.json", "one zone harms partitions in 1 of 3",
+                "lose their majority");
+}
+
+Test(kafka_cluster, loses_records_if_a_lagging_replica_is_elected)
+{
+    shell("cd $D; echo lose 1 >steps; printf 'Topic: a PartitionCount: 2 Configs: "
+          "unclean.leader.election.enable=true\n" PARTITION(0, "1 Replicas: 1,2 Isr: 1\n")
+              PARTITION(1, "2 Replicas: 2,1 Isr: 2,1\n") "' >topics");
+    EXPECT_EXIT(0, "kafka import --topics $D/topics --out $D/c.json");
+    EXPECT_EXIT(0, "kafka what-if $D/c.json", "unclean election: a-0\n");
+    EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", " s\n    records lost: a-0\n");
+}
+
 Test(kafka_cluster, names_the_line_of_bad_input)
 {
     shell("cd $D; printf 'roll 1\\n\\nlose zone d\\n' >steps; echo '1 a' >racks; echo "

@@ -169,6 +169,15 @@ static bool take_brokers(struct cluster *c, struct kafka_image *image)
     return true;
 }
 
+/* "1@host:9093,2@host:9093" */
+static void take_voters(struct cluster *c, const char *voters)
+{
+    for (const char *at = voters; *at; at += strcspn(at, ","), at += *at == ',') {
+        c->voters |= kafka_bit(cluster_place(c, strtol(at, NULL, 10)));
+        c->voter_count++;
+    }
+}
+
 static void take_topic(struct cluster *c, const struct kafka_image *image,
                        const struct kafka_topic_order *order)
 {
@@ -240,6 +249,7 @@ bool cluster_from_scenario(struct cluster *c, const struct scenario *scenario)
         }
     }
     take_groups(c);
+    take_voters(c, text_of(c, controller, "imported.voters"));
     return c->partition_count > 0
                ? cluster_read_states(c, text_of(c, controller, "imported.partition.states"))
                : cluster_fail(c, 0, "the cluster has no topics");

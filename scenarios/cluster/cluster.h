@@ -56,6 +56,8 @@ struct cluster {
     uint32_t partition_count;
     struct cluster_group *groups;
     uint32_t group_count;
+    kafka_set voters;     /* Brokers that are controllers, too. */
+    uint32_t voter_count; /* All controllers, if any broker is one. */
     kafka_set down;
     kafka_set crashed;               /* Down without a clean shutdown. */
     kafka_set destroyed;             /* Down, and their disks are gone. */
@@ -134,9 +136,13 @@ enum cluster_service {
 
 struct cluster_harm { /* Numbers of partitions, the worst kind first. */
     uint32_t lossy;   /* They have lost acknowledged records. */
+    bool no_quorum;   /* Not a number: the brokers that are down were half of the controllers. */
     uint32_t offline;
     uint32_t refusing;
 };
+
+#define CLUSTER_NO_QUORUM                                                                          \
+    "    the controllers lose their majority: every partition on these brokers stops, too"
 
 /* A copy with partitions of its own, to be freed; it borrows the other tables. */
 struct cluster cluster_fork(const struct cluster *c);

@@ -123,7 +123,7 @@ static bool load(struct cluster *c, struct scenario *scenario, const char *file,
         printf("; already %u without a leader, and %u that refuse writes", harm.offline,
                harm.refusing);
     }
-    printf(". The control plane is assumed to keep its majority.\n");
+    printf(". The numbers assume that the control plane keeps its majority.\n");
     return true;
 }
 

@@ -15,6 +15,7 @@ struct control_plane {
     bool zookeeper;
     bool combined; /* Brokers are controllers, too. */
     uint32_t count;
+    const char *voters; /* controller.quorum.voters; NULL: not given. */
 };
 
 static struct control_plane read_control_plane(const struct cluster_import *import)
@@ -25,6 +26,7 @@ static struct control_plane read_control_plane(const struct cluster_import *impo
         const bool zookeeper = strcmp(p.key, "zookeeper.connect") == 0;
         if (zookeeper || strcmp(p.key, "controller.quorum.voters") == 0) {
             plane.zookeeper |= zookeeper;
+            plane.voters = zookeeper ? plane.voters : p.value;
             plane.count = 1;
             for (const char *at = p.value; *at; at++) {
                 plane.count += *at == ',';
@@ -138,6 +140,9 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct clust
     add_text(config, "topics", c, write_topics);
     add_text(config, "imported.broker.ids", c, write_ids);
     add_text(config, "imported.partition.states", c, write_states);
+    if (plane.voters) {
+        cJSON_AddStringToObject(config, "imported.voters", plane.voters);
+    }
     if (import->properties_file) {
         cJSON_AddStringToObject(config, "server.properties", import->properties_file);
     }

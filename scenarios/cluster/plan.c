@@ -38,7 +38,9 @@ static void print_step(void *context, const struct runbook_step *step,
                : step->brokers & c->down    ? "down"
                                             : "up");
     }
-    (void)cluster_apply(c, step->action, step->brokers);
+    if (cluster_apply(c, step->action, step->brokers).no_quorum) {
+        puts(CLUSTER_NO_QUORUM);
+    }
     for (uint32_t i = 0; i < c->partition_count; i++) {
         const kafka_set replicas = kafka_partition_replicas(&c->partitions[i].info);
         r->gone[i] = (replicas & concerned) && !(replicas & ~c->destroyed);

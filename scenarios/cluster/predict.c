@@ -30,7 +30,8 @@ enum cluster_service cluster_service(const struct cluster *c, uint32_t partition
 
 struct cluster_harm cluster_harm(const struct cluster *c)
 {
-    struct cluster_harm harm = {0};
+    struct cluster_harm harm = {.no_quorum = c->voters && 2 * kafka_set_size(c->voters & c->down) >=
+                                                              c->voter_count};
     for (uint32_t i = 0; i < c->partition_count; i++) {
         const enum cluster_service service = cluster_service(c, i);
         harm.lossy += c->partitions[i].complete == 0;
@@ -42,7 +43,8 @@ struct cluster_harm cluster_harm(const struct cluster *c)
 
 uint64_t cluster_harm_rank(struct cluster_harm harm)
 {
-    return (uint64_t)harm.lossy << 40 | (uint64_t)harm.offline << 20 | harm.refusing;
+    return (uint64_t)harm.lossy << 41 | (uint64_t)harm.no_quorum << 40 |
+           (uint64_t)harm.offline << 20 | harm.refusing;
 }
 
 /* ---- Actions ------------------------------------------------------------------------------- */

@@ -17,10 +17,15 @@ struct acked { /* A batch. */
 struct partition {                      /* Of the run. */
     const struct kafka_replica *leader; /* When it was last observed; NULL: none. */
     int64_t ends[KAFKA_REPLICAS_MAX];   /* Of each replica's log, when it was last seen. */
+    bool was_stopped;                   /* Ever since before the first step. */
+    /* A replica that lagged at the import has won an unclean election. The run has no such replica
+     * (stage.c), so the records count as lost, and the prediction counts from then on. */
+    bool overtaken;
 };
 
 struct watch {
     const struct cluster *cluster;
+    struct cluster predicted;
     struct stage stage;
     struct sim_world *world;
     struct acked *acked;
@@ -56,7 +61,7 @@ static void observed(void *context, uint32_t node, const void *observation)
     struct watch *w = context;
     const struct kafka_observation *o = observation;
     if (w->stage.scenario.plan.nodes[node].kind != &kafka_producer_kind ||
-        o->what != KAFKA_SAW_RESULT || o->error) {
+        o->what != KAFKA_SAW_RESULT || o->error || w->partitions[o->partition].overtaken) {
         return;
     }
     const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;
@@ -74,26 +79,41 @@ static void observed(void *context, uint32_t node, const void *observation)
 
 /* ---- Inspections --------------------------------------------------------------------------- */
 
-static void inspect_partition(struct watch *w, uint32_t number, kafka_set destroyed)
+static enum cluster_service service_of(const struct kafka_replica *leader)
+{
+    if (!leader) {
+        return CLUSTER_OFFLINE;
+    }
+    return kafka_may_append(leader, true) == KAFKA_NONE ? CLUSTER_SERVES : CLUSTER_REFUSES;
+}
+
+static void inspect_partition(struct watch *w, uint32_t number)
 {
     const uint32_t origin = w->stage.origins[number];
     const struct kafka_partition_info *info = info_of(w, number);
     struct partition *p = &w->partitions[number];
     note_logs(w, number);
     for (uint32_t i = 0; i < info->replica_count; i++) {
-        p->ends[i] = destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
+        p->ends[i] = w->predicted.destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
     }
-    const bool refuses = p->leader && kafka_may_append(p->leader, true) != KAFKA_NONE;
-    w->result.offline[origin] |= !p->leader;
+    const struct cluster_partition *predicted = &w->predicted.partitions[origin];
+    p->overtaken = p->overtaken || (predicted->lagging & kafka_bit(predicted->info.leader));
+    const enum cluster_service service =
+        p->overtaken ? cluster_service(&w->predicted, origin) : service_of(p->leader);
+    w->result.offline[origin] |= service == CLUSTER_OFFLINE;
     w->result.refusing[origin] =
-        (w->result.refusing[origin] || refuses) && !w->result.offline[origin];
-    w->result.outage_lasts |= !p->leader || refuses;
+        (w->result.refusing[origin] || service == CLUSTER_REFUSES) && !w->result.offline[origin];
+    p->was_stopped = p->was_stopped && service != CLUSTER_SERVES;
+    w->result.outage_lasts |= service != CLUSTER_SERVES && !p->was_stopped;
 }
 
 /* The leader's log decides; where none leads, a record is kept if any replica has it. */
 static bool is_kept(const struct watch *w, const struct acked *a)
 {
     const struct partition *p = &w->partitions[a->partition];
+    if (p->overtaken) {
+        return false;
+    }
     if (p->leader) {
         const struct kafka_log *log = &p->leader->log;
         return a->offset < log->start ||
@@ -106,11 +126,12 @@ static bool is_kept(const struct watch *w, const struct acked *a)
     return kept;
 }
 
-static void inspect(struct watch *w, kafka_set destroyed)
+static void inspect(struct watch *w, const struct stage_phase *phase)
 {
+    (void)cluster_apply(&w->predicted, phase->action, phase->brokers);
     w->result.outage_lasts = false;
     for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
-        inspect_partition(w, i, destroyed);
+        inspect_partition(w, i);
     }
     for (uint32_t i = 0; i < w->acked_count; i++) {
         struct acked *a = &w->acked[i];
@@ -142,6 +163,7 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
     }
     for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
         note_logs(w, i);
+        w->partitions[i].was_stopped = service_of(w->partitions[i].leader) != CLUSTER_SERVES;
     }
     begin_step(w, STAGE_WARM_UP_NS);
     for (uint32_t i = 0; i < w->stage.phase_count; i++) {
@@ -149,7 +171,7 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
         if (runner_go(runner, w->world, phase->end_ns) != RUNNER_UNTIL) {
             return false;
         }
-        inspect(w, phase->destroyed);
+        inspect(w, phase);
         if (i + 1 == w->stage.phase_count || phase[1].step != phase->step) {
             w->result.lost = sim_muldiv64(w->result.lost, rehearsal->rate, w->stage.rate);
             rehearsal->step_done(rehearsal->context, &runbook->steps[phase->step], &w->result);
@@ -163,6 +185,7 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
                       const struct runbook_rehearsal *rehearsal)
 {
     struct watch w = {.cluster = c,
+                      .predicted = cluster_fork(c),
                       .partitions = cluster_alloc(c->partition_count, sizeof *w.partitions)};
     const struct sim_sink sink = {.context = &w, .observed = observed};
     const struct sim_plan *plan = &w.stage.scenario.plan;
@@ -181,5 +204,6 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
     free(w.result.offline);
     free(w.partitions);
     free(w.acked);
+    free(w.predicted.partitions);
     return good;
 }

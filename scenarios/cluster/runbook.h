@@ -37,7 +37,7 @@ struct runbook_result { /* Of a step. The lists are by partition, and borrowed f
     bool *lossy;        /* It has lost acknowledged records in this step. */
     uint64_t lost;      /* Those records. */
     uint64_t outage_ns; /* The longest time that a record waited during the step. */
-    bool outage_lasts;  /* Some partition takes no writes at the end of the step. */
+    bool outage_lasts;  /* A partition that the runbook has stopped is still stopped. */
 };
 
 struct runbook_rehearsal {

@@ -28,7 +28,8 @@ static struct loss *try_loss(const struct cluster *c, struct losses *losses, kaf
     struct loss *loss = cluster_append(&losses->list, &losses->count, sizeof *loss);
     struct cluster after = cluster_fork(c);
     loss->brokers = brokers;
-    loss->harm.lossy = cluster_apply(&after, CLUSTER_LOSE, brokers).lossy;
+    loss->harm = cluster_apply(&after, CLUSTER_LOSE, brokers);
+    loss->harm.offline = loss->harm.refusing = 0;
     for (uint32_t i = 0; i < c->partition_count; i++) {
         loss->harm.offline += falls_to(c, &after, i, CLUSTER_OFFLINE);
         loss->harm.refusing += falls_to(c, &after, i, CLUSTER_REFUSES);
@@ -81,6 +82,9 @@ static void print_loss(const struct cluster *c, const struct loss *loss, bool al
     }
     cluster_print_names(c, "records lost by an unclean election", marked, all);
     print_groups(c, &after);
+    if (loss->harm.no_quorum) {
+        puts(CLUSTER_NO_QUORUM);
+    }
     free(marked);
     free(after.partitions);
 }
