@@ -1,4 +1,5 @@
 /* Kafka's real bytes: known encodings of batches, and captures that tshark must dissect. */
+#include "nodes/kafka/kraft/messages.h"
 #include "scenarios/capture/capture.h"
 #include "tests/command_line.h"
 #include "tests/scenarios.h"
@@ -64,6 +65,21 @@ Test(kafka_capture, a_run_knows_the_size_without_encoding)
             cr_expect_eq(kafka_batch_size(&batch), out.size, "%u of %u bytes", counts[c], sizes[s]);
             free(out.bytes);
         }
+    }
+}
+
+Test(kafka_capture, a_metadata_snapshot_with_any_flipped_bit_is_refused)
+{
+    uint8_t bytes[KAFKA_SNAPSHOT_HEADER + KAFKA_METALOG_RECORD_HEADER + 8];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    kafka_put64(&out, 6);
+    kafka_put32(&out, 2);
+    kafka_metalog_record_put(&out, &(struct kafka_metalog_record){5, 2, 8, (const uint8_t[8]){0}});
+    cr_assert(kafka_snapshot_is_intact(kafka_in(bytes, out.size)));
+    for (uint32_t bit = 0; bit < 8 * out.size; bit++) {
+        bytes[bit / 8] ^= (uint8_t)(1 << bit % 8);
+        cr_expect(!kafka_snapshot_is_intact(kafka_in(bytes, out.size)), "bit %u", bit);
+        bytes[bit / 8] ^= (uint8_t)(1 << bit % 8);
     }
 }
 

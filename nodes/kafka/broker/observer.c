@@ -225,7 +225,8 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
     } else if (answer.offset == b->observed) {
         const bool is_snapshot = event->message_kind == KAFKA_FETCH_SNAPSHOT_RESPONSE;
         if (is_snapshot) {
-            (void)kafka_snapshot_id_take(&in); /* Its newest record says the same. */
+            in.bad = !kafka_snapshot_is_intact(in); /* Then it is fetched again. */
+            (void)kafka_snapshot_id_take(&in);      /* Its newest record says the same. */
         }
         take_records(b, env, &in);
         ask(b, env,

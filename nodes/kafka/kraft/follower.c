@@ -60,7 +60,8 @@ static void take_records(struct kafka_quorum *q, struct sim_env *env, struct kaf
 static void take_snapshot(struct kafka_quorum *q, struct sim_env *env, const struct kafka_in *in)
 {
     struct kafka_in header = *in;
-    if (!q->saves_snapshot && kafka_snapshot_id_take(&header).offset > q->hw) {
+    if (!q->saves_snapshot && kafka_snapshot_is_intact(*in) &&
+        kafka_snapshot_id_take(&header).offset > q->hw) {
         q->saves_snapshot = true;
         kafka_snapshot_save(env, in->at, kafka_left(in));
     } else {

@@ -57,12 +57,19 @@ struct kafka_metadata_answer kafka_metadata_answer_take(struct kafka_in *in)
     return answer;
 }
 
+static int32_t checksum_of(const struct kafka_metalog_record *record)
+{
+    return (int32_t)(sim_hash_bytes(record->bytes, record->size_bytes) +
+                     sim_mix64((uint64_t)record->offset) + (uint32_t)record->epoch);
+}
+
 void kafka_metalog_record_put(struct kafka_out *out, const struct kafka_metalog_record *record)
 {
     kafka_put64(out, record->offset);
     kafka_put32(out, record->epoch);
     kafka_put32(out, (int32_t)record->size_bytes);
     kafka_put_bytes(out, record->bytes, record->size_bytes);
+    kafka_put32(out, checksum_of(record));
 }
 
 bool kafka_metalog_record_take(struct kafka_in *in, struct kafka_metalog_record *record)
@@ -71,7 +78,8 @@ bool kafka_metalog_record_take(struct kafka_in *in, struct kafka_metalog_record 
     record->epoch = kafka_take32(in);
     record->size_bytes = (uint32_t)kafka_take32(in);
     record->bytes = kafka_take_bytes(in, record->size_bytes);
-    return !in->bad && record->size_bytes >= 8 && record->size_bytes <= KAFKA_RECORD_BYTES;
+    return !in->bad && record->size_bytes >= 8 && record->size_bytes <= KAFKA_RECORD_BYTES &&
+           kafka_take32(in) == checksum_of(record);
 }
 
 struct kafka_log_end kafka_snapshot_id_take(struct kafka_in *in)
@@ -80,4 +88,18 @@ struct kafka_log_end kafka_snapshot_id_take(struct kafka_in *in)
     id.offset = kafka_take64(in);
     id.epoch = kafka_take32(in);
     return id;
+}
+
+bool kafka_snapshot_is_intact(struct kafka_in in)
+{
+    const struct kafka_log_end id = kafka_snapshot_id_take(&in);
+    bool has_last = false;
+    while (kafka_left(&in) > 0) {
+        struct kafka_metalog_record record;
+        if (!kafka_metalog_record_take(&in, &record)) {
+            return false;
+        }
+        has_last = has_last || (record.offset + 1 == id.offset && record.epoch == id.epoch);
+    }
+    return has_last;
 }

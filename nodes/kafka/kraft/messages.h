@@ -8,7 +8,7 @@
  *     FetchSnapshot          as FetchMetadata
  *     FetchSnapshotResponse  as FetchMetadataResponse, with a snapshot in place of the records
  *
- *     record                 offset 8 | epoch 4 | size 4 | bytes
+ *     record                 offset 8 | epoch 4 | size 4 | bytes | checksum 4
  *     snapshot               end offset 8 | last epoch 4 | record...
  */
 #ifndef NODES_KAFKA_KRAFT_MESSAGES_H
@@ -19,7 +19,7 @@
 #include "nodes/kafka/log/epochs.h"
 
 #define KAFKA_METADATA_ANSWER_HEADER 48 /* Bytes, as the next two. */
-#define KAFKA_METALOG_RECORD_HEADER 16
+#define KAFKA_METALOG_RECORD_HEADER 20
 #define KAFKA_SNAPSHOT_HEADER 12
 
 struct kafka_metadata_fetch {
@@ -57,9 +57,11 @@ struct kafka_metadata_fetch kafka_metadata_fetch_take(struct kafka_in *in);
 void kafka_metadata_answer_put(struct kafka_out *out, const struct kafka_metadata_answer *answer);
 struct kafka_metadata_answer kafka_metadata_answer_take(struct kafka_in *in);
 void kafka_metalog_record_put(struct kafka_out *out, const struct kafka_metalog_record *record);
-/* False at the end of `in`, or if the record is malformed. */
+/* False at the end of `in`, or if the record is malformed or corrupt. */
 bool kafka_metalog_record_take(struct kafka_in *in, struct kafka_metalog_record *record);
 /* Read the header of a snapshot: the end of the log that the snapshot replaces. */
 struct kafka_log_end kafka_snapshot_id_take(struct kafka_in *in);
+/* Are its header and all its records undamaged? */
+bool kafka_snapshot_is_intact(struct kafka_in in);
 
 #endif
