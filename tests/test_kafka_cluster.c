@@ -220,6 +220,19 @@ Test(kafka_cluster, loses_records_if_a_lagging_replica_is_elected)
     EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", " s\n    records lost: a-0\n");
 }
 
+Test(kafka_cluster, runs_with_the_imported_isr_and_names_the_real_ids)
+{
+    shell("cd $D; printf 'lose 0\nreturn 0\n' >steps; printf 'Topic: a PartitionCount: 2 Configs: "
+          "cleanup.policy=compact,delete,retention.ms=-1\n" PARTITION(0, "0 Replicas: 7,0 Isr: 0\n")
+              PARTITION(1, "7 Replicas: 7,0 Isr: 7,0\n") "' >topics");
+    EXPECT_EXIT(0, "kafka import --topics $D/topics --out $D/c.json");
+    shell("grep -q 'compact,delete --config retention.ms=-1 ' $D/c.json");
+    EXPECT_EXIT(1, "run $D/c.json --set 'faults=[{\"at\": \"9s\", \"kill\": \"broker1\"}]'",
+                "1 partitions have no leader", "broker1 is your 0, broker2 is your 7.");
+    EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", "48.0 s and going on", "page cache",
+                "to spare from the start: a-0\n");
+}
+
 Test(kafka_cluster, names_the_line_of_bad_input)
 {
     shell("cd $D; printf 'roll 1\\n\\nlose zone d\\n' >steps; echo '1 a' >racks; echo "

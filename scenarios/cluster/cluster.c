@@ -112,6 +112,21 @@ struct cluster_topic *cluster_topic(const struct cluster *c, const char *name)
     return NULL;
 }
 
+void cluster_write_replicas(FILE *text, const struct cluster_partition *p, uint32_t index)
+{
+    for (uint32_t i = 0; i < p->info.replica_count; i++) {
+        fprintf(text, "%c%d", i ? ':' : index ? ',' : ' ', p->info.replicas[i] + 1);
+    }
+}
+
+void cluster_write_lagging(FILE *text, const struct cluster_partition *p, const char *topic,
+                           uint32_t index)
+{
+    for (kafka_set left = p->lagging; left; left &= left - 1) {
+        fprintf(text, KAFKA_REPLICA_NAME, topic, index, __builtin_ctzll(left) + 1);
+    }
+}
+
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all)
 {
     uint32_t shown = 0;

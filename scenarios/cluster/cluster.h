@@ -89,6 +89,11 @@ struct cluster_topic *cluster_topic(const struct cluster *c, const char *name); 
 void cluster_zone_name(const char *rack, char zone[SIM_NAME_MAX]);
 /* The node whose settings the active controller has; in ZooKeeper mode a broker. */
 const struct sim_plan_node *cluster_controller(const struct cluster *c);
+/* Write a partition's part of --replica-assignment, and of imported.lagging.replicas, as if it had
+ * this topic and index. */
+void cluster_write_replicas(FILE *text, const struct cluster_partition *p, uint32_t index);
+void cluster_write_lagging(FILE *text, const struct cluster_partition *p, const char *topic,
+                           uint32_t index);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all);
 
@@ -150,6 +155,8 @@ struct cluster cluster_fork(const struct cluster *c);
 kafka_set cluster_concerned(const struct cluster *c, enum cluster_action action, kafka_set brokers);
 /* Apply an action, and let the replicas catch up. Returns the greatest harm meanwhile. */
 struct cluster_harm cluster_apply(struct cluster *c, enum cluster_action action, kafka_set brokers);
+bool cluster_has_spare(const struct cluster *c,
+                       uint32_t partition); /* An in-sync replica to lose. */
 enum cluster_service cluster_service(const struct cluster *c, uint32_t partition);
 struct cluster_harm cluster_harm(const struct cluster *c);
 uint64_t cluster_harm_rank(struct cluster_harm harm); /* Greater is worse; 0: none. */

@@ -147,6 +147,14 @@ static bool read_name(struct cluster *c, uint32_t line, const char *at, char nam
                         "expected a topic's name: up to 249 letters, digits, '.', '_' and '-'");
 }
 
+/* A comma ends a config, but for the list "compact,delete". */
+static int config_length(const char *at)
+{
+    const size_t length = strcspn(at, BLANKS ",;");
+    const size_t next = at[length] == ',' ? 1 + strcspn(at + length + 1, BLANKS ",;=") : 0;
+    return (int)(next > 1 && strchr(BLANKS ",", at[length + next]) ? length + next : length);
+}
+
 static bool read_header(struct cluster *c, uint32_t line, const char *text,
                         struct cluster_topic *topic)
 {
@@ -164,7 +172,7 @@ static bool read_header(struct cluster *c, uint32_t line, const char *text,
             const size_t used = strlen(topic->configs);
             if (strncmp(at, modelled[i], strlen(modelled[i])) == 0) {
                 (void)snprintf(topic->configs + used, sizeof topic->configs - used,
-                               " --config %.*s", (int)strcspn(at, BLANKS ",;"), at);
+                               " --config %.*s", config_length(at), at);
             }
         }
     }

@@ -46,10 +46,28 @@ static void write_topics(FILE *text, const struct cluster *c)
         fprintf(text, "%s--topic %s%s --replica-assignment", t->first ? "; " : "", t->name,
                 t->configs);
         for (uint32_t i = 0; i < t->count; i++) {
-            const struct kafka_partition_info *p = &c->partitions[t->first + i].info;
-            for (uint32_t r = 0; r < p->replica_count; r++) {
-                fprintf(text, "%c%d", r ? ':' : i ? ',' : ' ', p->replicas[r] + 1);
-            }
+            cluster_write_replicas(text, &c->partitions[t->first + i], i);
+        }
+    }
+}
+
+static void write_lagging(FILE *text, const struct cluster *c)
+{
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        const struct cluster_partition *p = &c->partitions[i];
+        cluster_write_lagging(text, p, c->topics[p->info.topic].name, p->number);
+    }
+}
+
+/* Every run prints this. */
+static void write_why(FILE *text, const struct cluster *c)
+{
+    fputs("Add faults and run it, or ask fallacy kafka what-if and fallacy kafka plan.", text);
+    if (c->brokers[0].id != 1 || c->brokers[c->broker_count - 1].id != (int32_t)c->broker_count) {
+        fputs(" Those two use your ids, but faults and runs number the brokers from 1:", text);
+        for (uint32_t i = 0; i < c->broker_count; i++) {
+            fprintf(text, " broker%u is your %d%c", i + 1, c->brokers[i].id,
+                    i + 1 < c->broker_count ? ',' : '.');
         }
     }
 }
@@ -112,6 +130,21 @@ static cJSON *zones_of(const struct cluster *c, bool each_broker)
     return zones;
 }
 
+/* Controllers that are all brokers, too, are in the zones of those; others in each zone in turn. */
+static cJSON *zones_of_voters(const struct cluster *c, const char *voters)
+{
+    cJSON *zones = voters && *voters && c->brokers[0].zone[0] ? cJSON_CreateArray() : NULL;
+    for (const char *at = voters; zones && *at; at += strcspn(at, ","), at += *at == ',') {
+        const int32_t place = cluster_place(c, strtol(at, NULL, 10));
+        if (place < 0) {
+            cJSON_Delete(zones);
+            return zones_of(c, false);
+        }
+        cJSON_AddItemToArray(zones, cJSON_CreateString(c->brokers[place].zone));
+    }
+    return zones ? zones : zones_of(c, false);
+}
+
 /* Returns its config. Takes `zones`. */
 static cJSON *add_group(cJSON *root, const char *kind, const char *name, uint32_t count,
                         cJSON *zones)
@@ -131,7 +164,7 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct clust
     const char *name = plane.zookeeper ? "zookeeper" : "controller";
     const char *guess = plane.zookeeper ? "zk-3.9" : c->elr ? "kraft-4.x" : "kraft-3.9";
     (void)add_group(root, plane.zookeeper ? "zookeeper" : "kafka_controller", name, plane.count,
-                    zones_of(c, false));
+                    zones_of_voters(c, plane.voters));
     cJSON *config = add_group(root, "kafka_broker", "broker", c->broker_count, zones_of(c, true));
     cJSON_AddStringToObject(
         config, plane.zookeeper ? "zookeeper.connect" : "controller.quorum.bootstrap.servers",
@@ -140,6 +173,7 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct clust
     add_text(config, "topics", c, write_topics);
     add_text(config, "imported.broker.ids", c, write_ids);
     add_text(config, "imported.partition.states", c, write_states);
+    add_text(config, "imported.lagging.replicas", c, write_lagging);
     if (plane.voters) {
         cJSON_AddStringToObject(config, "imported.voters", plane.voters);
     }
@@ -209,16 +243,10 @@ static void stop_brokers_that_are_down(cJSON *root, const struct cluster *c)
 
 char *cluster_import(const struct cluster *c, const struct cluster_import *import)
 {
-    static const struct scenario_words words = {
-        .title = "An imported Kafka cluster",
-        .why = "Add faults and run it, or ask fallacy kafka what-if and fallacy kafka plan. The "
-               "node broker1 has the first of imported.broker.ids, and so on.",
-        .answer = "{offline_partitions} partitions have no leader, and {refusing_partitions} "
-                  "refuse writes."};
-    cJSON *root =
-        cJSON_Parse("{\"title\": \"Draft\", \"why\": \"Draft\", \"duration\": \"60s\", \"memory\": "
-                    "\"1GiB\", \"topology\": {}, \"nodes\": [], \"faults\": []}");
+    cJSON *root = cJSON_Parse("{\"title\": \"Draft\", \"duration\": \"60s\", \"memory\": "
+                              "\"1GiB\", \"topology\": {}, \"nodes\": [], \"faults\": []}");
     cJSON_AddItemToObject(cJSON_GetObjectItem(root, "topology"), "zones", zones_of(c, false));
+    add_text(root, "why", c, write_why);
     add_servers(root, c, import);
     add_load(root, c);
     stop_brokers_that_are_down(root, c);
@@ -227,6 +255,11 @@ char *cluster_import(const struct cluster *c, const struct cluster_import *impor
     const char *problem = "out of memory";
     struct scenario scenario = {0};
     if (draft && scenario_parse(&scenario, "draft", draft, strlen(draft), NULL, 0) == SIM_OK) {
+        const struct scenario_words words = {.title = "An imported Kafka cluster",
+                                             .why = scenario.why,
+                                             .answer =
+                                                 "{offline_partitions} partitions have no leader, "
+                                                 "and {refusing_partitions} refuse writes."};
         scenario_print_notes(&scenario, stdout);
         text = scenario_write(&scenario.plan, &words, &problem);
     }

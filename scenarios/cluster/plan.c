@@ -20,18 +20,42 @@ static uint32_t count_of(const struct cluster *c, const bool *marked)
     return count;
 }
 
+static const char *why_lost(enum cluster_action action)
+{
+    switch (action) {
+    case CLUSTER_DESTROY:
+        return "the replicas that had them are destroyed, or one that lacks them is elected";
+    case CLUSTER_RETURN:
+        return "the earlier power cut took them from the page cache, or a replica that lacks them "
+               "is elected";
+    case CLUSTER_REPLACE:
+        return "a replica that is empty or lacks them is elected, and the others copy it";
+    default:
+        return "a replica that lacks them wins an unclean election";
+    }
+}
+
+static void print_fragile(const struct cluster *c, bool all)
+{
+    bool *fragile = cluster_alloc(c->partition_count, sizeof *fragile);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        fragile[i] = !cluster_has_spare(c, i);
+    }
+    cluster_print_names(c, "no in-sync replica to spare from the start", fragile, all);
+    free(fragile);
+}
+
 static void print_step(void *context, const struct runbook_step *step,
                        const struct runbook_result *result)
 {
     struct report *r = context;
     struct cluster *c = &r->state;
     const kafka_set concerned = cluster_concerned(c, step->action, step->brokers);
-    char outage[32] = "goes on";
-    if (!result->outage_lasts) {
-        (void)snprintf(outage, sizeof outage, "%.1f s", (double)result->outage_ns / SIM_S);
-    }
-    printf("%-28s%10u %10u %13" PRIu64 " %9s\n", step->text, count_of(c, result->offline),
-           count_of(c, result->refusing), result->lost, outage);
+    char outage[32];
+    (void)snprintf(outage, sizeof outage, "%.1f s", (double)result->outage_ns / SIM_S);
+    printf("%-28s%10u %10u %13" PRIu64 " %9s%s\n", step->text, count_of(c, result->offline),
+           count_of(c, result->refusing), result->lost, outage,
+           result->outage_lasts ? " and going on" : "");
     if (!concerned) {
         printf("    changes nothing: these brokers are %s\n",
                step->brokers & c->destroyed ? "destroyed; `replace` starts them empty"
@@ -48,6 +72,9 @@ static void print_step(void *context, const struct runbook_step *step,
     cluster_print_names(c, "no leader", result->offline, r->all);
     cluster_print_names(c, "no writes", result->refusing, r->all);
     cluster_print_names(c, "records lost", result->lossy, r->all);
+    if (result->lost > 0) {
+        printf("        because %s\n", why_lost(step->action));
+    }
     cluster_print_names(c, "every replica destroyed, with all older records", r->gone, r->all);
     r->lost |= result->lost > 0;
     (void)fflush(stdout);
@@ -93,6 +120,7 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rat
     printf(exhaustive
                ? "\nNo order of these steps avoids the harm.\n"
                : "\nNo order was found that avoids the harm; there are too many to try all.\n");
+    print_fragile(c, all);
     struct runbook replacing;
     if (runbook_replace_at_once(&replacing, runbook, c)) {
         (void)runbook_reorder(&replacing, c);

@@ -28,6 +28,12 @@ enum cluster_service cluster_service(const struct cluster *c, uint32_t partition
     return kafka_set_size(p->isr) < min_isr_of(c, p) ? CLUSTER_REFUSES : CLUSTER_SERVES;
 }
 
+bool cluster_has_spare(const struct cluster *c, uint32_t partition)
+{
+    const struct kafka_partition_info *p = &c->partitions[partition].info;
+    return kafka_set_size(p->isr) > min_isr_of(c, p);
+}
+
 struct cluster_harm cluster_harm(const struct cluster *c)
 {
     struct cluster_harm harm = {.no_quorum = c->voters && 2 * kafka_set_size(c->voters & c->down) >=

@@ -18,20 +18,17 @@ struct partition {                      /* Of the run. */
     const struct kafka_replica *leader; /* When it was last observed; NULL: none. */
     int64_t ends[KAFKA_REPLICAS_MAX];   /* Of each replica's log, when it was last seen. */
     bool was_stopped;                   /* Ever since before the first step. */
-    /* A replica that lagged at the import has won an unclean election. The run has no such replica
-     * (stage.c), so the records count as lost, and the prediction counts from then on. */
-    bool overtaken;
 };
 
 struct watch {
     const struct cluster *cluster;
-    struct cluster predicted;
     struct stage stage;
     struct sim_world *world;
     struct acked *acked;
     uint32_t acked_count;
     struct partition *partitions;
-    uint64_t step_ns; /* When the step began. */
+    uint64_t step_ns;    /* When the step began. */
+    uint64_t carried_ns; /* For how long partitions had been stopped by then. */
     struct runbook_result result;
 };
 
@@ -61,7 +58,7 @@ static void observed(void *context, uint32_t node, const void *observation)
     struct watch *w = context;
     const struct kafka_observation *o = observation;
     if (w->stage.scenario.plan.nodes[node].kind != &kafka_producer_kind ||
-        o->what != KAFKA_SAW_RESULT || o->error || w->partitions[o->partition].overtaken) {
+        o->what != KAFKA_SAW_RESULT || o->error) {
         return;
     }
     const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;
@@ -87,19 +84,16 @@ static enum cluster_service service_of(const struct kafka_replica *leader)
     return kafka_may_append(leader, true) == KAFKA_NONE ? CLUSTER_SERVES : CLUSTER_REFUSES;
 }
 
-static void inspect_partition(struct watch *w, uint32_t number)
+static void inspect_partition(struct watch *w, uint32_t number, kafka_set destroyed)
 {
     const uint32_t origin = w->stage.origins[number];
     const struct kafka_partition_info *info = info_of(w, number);
     struct partition *p = &w->partitions[number];
     note_logs(w, number);
     for (uint32_t i = 0; i < info->replica_count; i++) {
-        p->ends[i] = w->predicted.destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
+        p->ends[i] = destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
     }
-    const struct cluster_partition *predicted = &w->predicted.partitions[origin];
-    p->overtaken = p->overtaken || (predicted->lagging & kafka_bit(predicted->info.leader));
-    const enum cluster_service service =
-        p->overtaken ? cluster_service(&w->predicted, origin) : service_of(p->leader);
+    const enum cluster_service service = service_of(p->leader);
     w->result.offline[origin] |= service == CLUSTER_OFFLINE;
     w->result.refusing[origin] =
         (w->result.refusing[origin] || service == CLUSTER_REFUSES) && !w->result.offline[origin];
@@ -111,9 +105,6 @@ static void inspect_partition(struct watch *w, uint32_t number)
 static bool is_kept(const struct watch *w, const struct acked *a)
 {
     const struct partition *p = &w->partitions[a->partition];
-    if (p->overtaken) {
-        return false;
-    }
     if (p->leader) {
         const struct kafka_log *log = &p->leader->log;
         return a->offset < log->start ||
@@ -128,10 +119,9 @@ static bool is_kept(const struct watch *w, const struct acked *a)
 
 static void inspect(struct watch *w, const struct stage_phase *phase)
 {
-    (void)cluster_apply(&w->predicted, phase->action, phase->brokers);
     w->result.outage_lasts = false;
     for (uint32_t i = 0; i < w->cluster->partition_count; i++) {
-        inspect_partition(w, i);
+        inspect_partition(w, i, phase->destroyed);
     }
     for (uint32_t i = 0; i < w->acked_count; i++) {
         struct acked *a = &w->acked[i];
@@ -174,6 +164,10 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
         inspect(w, phase);
         if (i + 1 == w->stage.phase_count || phase[1].step != phase->step) {
             w->result.lost = sim_muldiv64(w->result.lost, rehearsal->rate, w->stage.rate);
+            w->result.outage_ns =
+                w->carried_ns +
+                (w->result.outage_lasts ? phase->end_ns - w->step_ns : w->result.outage_ns);
+            w->carried_ns = w->result.outage_lasts ? w->result.outage_ns : 0;
             rehearsal->step_done(rehearsal->context, &runbook->steps[phase->step], &w->result);
             begin_step(w, phase->end_ns);
         }
@@ -185,7 +179,6 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
                       const struct runbook_rehearsal *rehearsal)
 {
     struct watch w = {.cluster = c,
-                      .predicted = cluster_fork(c),
                       .partitions = cluster_alloc(c->partition_count, sizeof *w.partitions)};
     const struct sim_sink sink = {.context = &w, .observed = observed};
     const struct sim_plan *plan = &w.stage.scenario.plan;
@@ -204,6 +197,5 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
     free(w.result.offline);
     free(w.partitions);
     free(w.acked);
-    free(w.predicted.partitions);
     return good;
 }

@@ -36,7 +36,7 @@ struct runbook_result { /* Of a step. The lists are by partition, and borrowed f
     bool *refusing;     /* The same. */
     bool *lossy;        /* It has lost acknowledged records in this step. */
     uint64_t lost;      /* Those records. */
-    uint64_t outage_ns; /* The longest time that a record waited during the step. */
+    uint64_t outage_ns; /* The longest time that a record waited, or partitions were stopped. */
     bool outage_lasts;  /* A partition that the runbook has stopped is still stopped. */
 };
 

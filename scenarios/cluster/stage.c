@@ -1,6 +1,5 @@
 /* Topics with the same durability settings become one topic here, so that a few producers reach
- * all partitions. A replica that was out of sync at the import moves to an additional broker that
- * stops early, so that it stays out of sync. */
+ * all partitions. */
 #include "scenarios/cluster/stage.h"
 
 #include <cjson/cJSON.h>
@@ -18,8 +17,7 @@
 struct builder {
     struct stage *stage;
     const struct cluster *cluster;
-    const char *brokers;   /* The name of their group. */
-    uint32_t broker_count; /* With the additional ones. */
+    const char *brokers; /* The name of their group. */
     cJSON *nodes;
     cJSON *faults;
     uint64_t session_ns;
@@ -52,25 +50,12 @@ static void add_producer(struct builder *b, const char *topic, uint64_t rate)
     cJSON_AddItemToArray(b->nodes, node);
 }
 
-static void write_replicas(struct builder *b, FILE *text, const struct cluster_partition *p)
-{
-    uint32_t additional = b->cluster->broker_count;
-    for (uint32_t i = 0; i < p->info.replica_count; i++) {
-        const int32_t place = p->info.replicas[i];
-        fprintf(text, "%s%u", i ? ":" : "",
-                p->lagging & kafka_bit(place) ? ++additional : (uint32_t)place + 1);
-    }
-    b->broker_count = additional > b->broker_count ? additional : b->broker_count;
-}
-
-/* The setting "topics", to be freed. */
-static char *merge_topics(struct builder *b, uint64_t rate)
+/* Write the settings "topics" and "imported.lagging.replicas", and add the producers. */
+static void merge_topics(struct builder *b, FILE *text, FILE *lagging)
 {
     const struct cluster *c = b->cluster;
     bool *merged = cluster_alloc(c->topic_count, sizeof *merged);
-    char *topics;
-    size_t size;
-    FILE *text = cluster_text(&topics, &size);
+    const uint64_t rate = b->stage->rate;
     for (uint32_t t = 0, count = 0; t < c->topic_count; t++) {
         const struct cluster_topic *model = &c->topics[t];
         const uint32_t first = count;
@@ -88,21 +73,19 @@ static char *merge_topics(struct builder *b, uint64_t rate)
             if (c->topics[own].min_isr == model->min_isr &&
                 c->topics[own].unclean == model->unclean) {
                 merged[own] = true;
-                fputc(count > first ? ',' : ' ', text);
-                write_replicas(b, text, &c->partitions[i]);
+                cluster_write_replicas(text, &c->partitions[i], count - first);
+                cluster_write_lagging(lagging, &c->partitions[i], name, count - first);
                 b->stage->origins[count++] = i;
             }
         }
         add_producer(b, name,
                      (rate * (count - first) + c->partition_count / 2) / c->partition_count);
     }
-    (void)fclose(text);
     free(merged);
-    return topics;
 }
 
 /* The brokers become the first group; the groups that they name follow. */
-static void add_servers(struct builder *b, const char *topics)
+static void add_servers(struct builder *b, const char *topics, const char *lagging)
 {
     const struct cluster *c = b->cluster;
     const struct sim_plan *plan = &c->scenario->plan;
@@ -113,15 +96,32 @@ static void add_servers(struct builder *b, const char *topics)
         }
         cJSON *node = cJSON_Duplicate(cJSON_GetArrayItem(given, (int)g), true);
         cJSON_DeleteItemFromObject(cJSON_GetObjectItem(node, "config"), "topics");
+        cJSON_DeleteItemFromObject(cJSON_GetObjectItem(node, "config"),
+                                   "imported.lagging.replicas");
         cJSON_DeleteItemFromObject(node, "start");
         if (g == c->broker_group) {
-            put(node, "count", cJSON_CreateNumber(b->broker_count));
+            put(cJSON_GetObjectItem(node, "config"), "imported.lagging.replicas",
+                *lagging ? cJSON_CreateString(lagging) : NULL);
             put(cJSON_GetObjectItem(node, "config"), "topics", cJSON_CreateString(topics));
             cJSON_InsertItemInArray(b->nodes, 0, node);
         } else {
             cJSON_AddItemToArray(b->nodes, node);
         }
     }
+}
+
+static void add_nodes(struct builder *b)
+{
+    char *topics, *lagging;
+    size_t topics_size, lagging_size;
+    FILE *topics_stream = cluster_text(&topics, &topics_size);
+    FILE *lagging_stream = cluster_text(&lagging, &lagging_size);
+    merge_topics(b, topics_stream, lagging_stream);
+    (void)fclose(topics_stream);
+    (void)fclose(lagging_stream);
+    add_servers(b, topics, lagging);
+    free(topics);
+    free(lagging);
 }
 
 /* ---- Faults -------------------------------------------------------------------------------- */
@@ -134,7 +134,8 @@ static void add_fault(struct builder *b, uint64_t at_ns, enum cluster_action act
                                                       [CLUSTER_REPLACE] = "restart"};
     char name[SIM_NAME_MAX + 12];
     cJSON *fault = cJSON_CreateObject();
-    (void)snprintf(name, sizeof name, "%s%.0u", b->brokers, b->broker_count > 1 ? place + 1 : 0);
+    (void)snprintf(name, sizeof name, "%s%.0u", b->brokers,
+                   b->cluster->broker_count > 1 ? place + 1 : 0);
     put(fault, "at", duration(at_ns));
     if (action == CLUSTER_STOP) {
         cJSON *command = cJSON_AddObjectToObject(fault, "command");
@@ -144,18 +145,6 @@ static void add_fault(struct builder *b, uint64_t at_ns, enum cluster_action act
         cJSON_AddStringToObject(fault, keys[action], name);
     }
     cJSON_AddItemToArray(b->faults, fault);
-}
-
-/* The additional brokers stop first, so that no partition waits for them to return. */
-static void restore_health(struct builder *b)
-{
-    for (uint32_t i = 0; i < b->broker_count; i++) {
-        if (i >= b->cluster->broker_count) {
-            add_fault(b, CREATED_NS, CLUSTER_STOP, i);
-        } else if (b->cluster->down >> i & 1) {
-            add_fault(b, CREATED_NS + 3 * SIM_S, CLUSTER_STOP, i);
-        }
-    }
 }
 
 /* A phase lasts until its consequences are over. A machine that loses power closes no connections,
@@ -174,12 +163,15 @@ static void add_phase(struct builder *b, struct cluster *state, uint32_t step,
                                           : SETTLE_NS;
     struct stage_phase *phase =
         cluster_append(&b->stage->phases, &b->stage->phase_count, sizeof *phase);
-    *phase = (struct stage_phase){step, b->now_ns, action, brokers};
+    *phase = (struct stage_phase){step, b->now_ns, state->destroyed};
 }
 
 static void add_steps(struct builder *b, const struct runbook *runbook)
 {
     struct cluster state = cluster_fork(b->cluster);
+    for (kafka_set left = state.down; left; left &= left - 1) {
+        add_fault(b, CREATED_NS, CLUSTER_STOP, (uint32_t)__builtin_ctzll(left));
+    }
     for (uint32_t i = 0; i < runbook->count; i++) {
         const enum cluster_action action = runbook->steps[i].action;
         const kafka_set brokers = cluster_concerned(&state, action, runbook->steps[i].brokers);
@@ -209,7 +201,6 @@ bool stage_init(struct stage *stage, const struct runbook *runbook, struct clust
     struct builder b = {.stage = stage,
                         .cluster = c,
                         .brokers = c->scenario->plan.groups[c->broker_group].name,
-                        .broker_count = c->broker_count,
                         .nodes = cJSON_GetObjectItem(root, "nodes"),
                         .faults = cJSON_GetObjectItem(root, "faults"),
                         .session_ns = (uint64_t)kafka_value(controller, session) * SIM_MS,
@@ -218,10 +209,7 @@ bool stage_init(struct stage *stage, const struct runbook *runbook, struct clust
     add_steps(&b, runbook);
     const uint64_t affordable = RECORDS_MAX * SIM_S / b.now_ns + c->partition_count / 20 + 1;
     stage->rate = rate < affordable ? rate : affordable;
-    char *topics = merge_topics(&b, stage->rate);
-    add_servers(&b, topics);
-    free(topics);
-    restore_health(&b);
+    add_nodes(&b);
     put(root, "duration", duration(b.now_ns + SIM_S));
     put(root, "topology",
         cJSON_Duplicate(cJSON_GetObjectItem(c->scenario->tree, "topology"), true));

@@ -10,8 +10,7 @@
 struct stage_phase { /* A step; of a roll, the stop or the return of one broker. */
     uint32_t step;
     uint64_t end_ns;
-    enum cluster_action action;
-    kafka_set brokers;
+    kafka_set destroyed; /* At its end. */
 };
 
 struct stage {

@@ -340,7 +340,7 @@ const struct command commands[] = {
      "  replace 4         start a destroyed broker with the same id and an empty disk\n"
      "\n"
      "`No writes` counts partitions that have a leader but refuse acks=all. The outage is the\n"
-     "longest time that a record waited; it `goes on` if partitions are still stopped.\n"
+     "longest time that a record waited; while partitions stay stopped, it adds up over steps.\n"
      "\n"
      "Example:\n"
      "  kafka-topics.sh --bootstrap-server HOST:9092 --describe >topics.txt\n"

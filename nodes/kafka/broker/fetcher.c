@@ -6,6 +6,7 @@
  *     since 2.7   every fetch names its last epoch, and the leader reports a divergence */
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/fetch.h"
+#include "nodes/kafka/metadata/topics.h"
 
 static void tell_truncated(struct kafka_broker *b, struct sim_env *env,
                            const struct kafka_replica *r, const struct kafka_log *before)
@@ -29,10 +30,23 @@ static void truncate_to(struct kafka_broker *b, struct sim_env *env, struct kafk
     tell_truncated(b, env, r, &before);
 }
 
+static bool never_fetches(const struct kafka_broker *b, const struct sim_env *env,
+                          uint32_t partition)
+{
+    const char *lagging = sim_setting_text(env, KAFKA_IMPORTED_LAGGING);
+    if (!*lagging || b->image.partitions[partition].topic >= b->image.topic_count) {
+        return false;
+    }
+    const struct kafka_topic *topic = &b->image.topics[b->image.partitions[partition].topic];
+    return kafka_replicas_named(lagging, topic->name, partition - topic->first,
+                                kafka_bit((int32_t)b->self));
+}
+
 void kafka_follow(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot)
 {
     struct kafka_replica *r = &slot->replica;
-    slot->stopped = slot->matched = slot->truncating = false;
+    slot->stopped = never_fetches(b, env, r->partition);
+    slot->matched = slot->truncating = false;
     slot->fetch_after_ns = 0;
     b->refetches = true;
     if (!kafka_has_rule(b->rules, KAFKA_RULE_LEADER_EPOCHS)) {

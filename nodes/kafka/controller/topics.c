@@ -97,6 +97,19 @@ static uint32_t complete_topics(const struct kafka_image *image)
     return image->topic_count - (last && last->first + last->partitions > image->partition_count);
 }
 
+/* An imported cluster begins with the ISRs that the real one had. */
+static void leave_out_lagging(const struct sim_env *env, struct kafka_partition_info *p,
+                              const char *topic, uint32_t index)
+{
+    const kafka_set isr =
+        p->isr &
+        ~kafka_replicas_named(sim_setting_text(env, KAFKA_IMPORTED_LAGGING), topic, index, p->isr);
+    p->isr = isr ? isr : p->isr;
+    for (uint32_t i = 1; !(p->isr & kafka_bit(p->leader)); i++) {
+        p->leader = p->replicas[i];
+    }
+}
+
 static void create_topic(struct kafka_controller *c, struct sim_env *env,
                          const struct kafka_topic_order *order)
 {
@@ -129,6 +142,7 @@ static void create_topic(struct kafka_controller *c, struct sim_env *env,
                                          .isr = a.set,
                                          .last_known = -1};
         memcpy(p.replicas, a.replicas, sizeof p.replicas);
+        leave_out_lagging(env, &p, topic.name, i);
         if (topic.first + i == image->partition_count) {
             kafka_write_partition(c, env, topic.first + i, &p);
         }

@@ -239,3 +239,16 @@ bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_orde
     }
     return *command && !reader->error[0];
 }
+
+kafka_set kafka_replicas_named(const char *text, const char *topic, uint32_t index,
+                               kafka_set replicas)
+{
+    kafka_set named = 0;
+    for (kafka_set left = *text ? replicas : 0; left; left &= left - 1) {
+        char name[KAFKA_TOPIC_NAME + 32];
+        (void)snprintf(name, sizeof name, KAFKA_REPLICA_NAME, topic, (unsigned)index,
+                       __builtin_ctzll(left) + 1);
+        named |= strstr(text, name) ? left & -left : 0;
+    }
+    return named;
+}

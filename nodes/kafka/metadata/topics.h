@@ -33,4 +33,9 @@ bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_orde
  */
 bool kafka_assignment_next(const char **text, struct kafka_assignment *assignment);
 
+#define KAFKA_REPLICA_NAME "[%s-%u@%d]" /* Topic, partition, broker id. */
+/* Those of `replicas` that a text names in this form, for partition `index` of a topic. */
+kafka_set kafka_replicas_named(const char *text, const char *topic, uint32_t index,
+                               kafka_set replicas);
+
 #endif
