@@ -448,7 +448,8 @@ struct sim_node_kind {
     bool generates_load; /* Its writes count in the measures of clients (sim/client/load.h). */
     const struct sim_drawing *drawing; /* How the page draws it: sim/drawing.h. May be NULL. */
     bool session_tokens; /* Its clients carry a token between servers (sim/client/token.h). */
-    const struct sim_logs *logs; /* See sim/check/logs/promises.h; NULL: it has none. */
+    const struct sim_logs *logs;          /* See sim/check/logs/promises.h; NULL: it has none. */
+    const char *const *command_summaries; /* One for each of `commands`, or NULL. */
 };
 
 #endif

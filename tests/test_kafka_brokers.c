@@ -96,11 +96,13 @@ Test(kafka_brokers, known_keys_without_effect_are_listed_once)
 {
     struct scenario s;
     write_properties("log.dirs=/data\nlistener.name.x.ssl.key.password=1\nlog.dirs=/more\n");
-    const char *const sets[SETS_MAX] = {BROKER "server.properties=s.properties",
-                                        PRODUCER "client.id=x", TOPIC "--config preallocate=true"};
+    const char *const sets[SETS_MAX] = {
+        BROKER "server.properties=s.properties", PRODUCER "client.id=x",
+        TOPIC "--config preallocate=true; --topic u --config cleanup.policy=compact"};
     cr_assert_eq(load(&s, sets), SIM_OK);
-    cr_expect_str_eq(s.without_effect,
-                     "log.dirs, listener.name.x.ssl.key.password, client.id, preallocate");
+    cr_expect_str_eq(
+        s.without_effect,
+        "log.dirs, listener.name.x.ssl.key.password, client.id, preallocate, cleanup.policy");
     scenario_release(&s);
 }
 

@@ -18,6 +18,7 @@
 #include "scenarios/format/suggest.h"
 #include "scenarios/format/write_internal.h"
 #include "sim/consistency/models.h"
+#include "sim/plan/configuration.h"
 
 /* Every list is rows of (name, summary): printed in two columns, or as JSON. */
 struct listing {
@@ -192,6 +193,11 @@ static void list_kind(struct listing *listing, const struct sim_node_kind *kind)
 {
     put_row(listing, kind->name, kind->summary);
     listing->head = "Settings (in a group's \"config\")";
+    if (kind->configuration) {
+        put_row(
+            listing, kind->configuration->file_key,
+            "a file of such settings, relative to the scenario; keys beside it take precedence");
+    }
     for (uint32_t i = 0; i < kind->setting_count; i++) {
         char standard[64];
         char words[400];
@@ -229,7 +235,8 @@ static void list_kind(struct listing *listing, const struct sim_node_kind *kind)
     if (kind->commands) {
         listing->head = "Commands (in a fault's \"command\")";
         for (size_t i = 0; kind->commands[i]; i++) {
-            put_row(listing, kind->commands[i], "");
+            put_row(listing, kind->commands[i],
+                    kind->command_summaries ? kind->command_summaries[i] : "");
         }
     }
     if (kind->bug_count) {

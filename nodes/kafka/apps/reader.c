@@ -157,6 +157,7 @@ const struct sim_node_kind kafka_consumer_kind = {
     .bugs = kafka_consumer_bugs,
     .bug_count = KAFKA_CONSUMER_BUGS,
     .commands = (const char *const[]){"close", NULL},
+    .command_summaries = (const char *const[]){"commit, and leave the group"},
     .streams = true,
     .hears_closing = true,
     .checks = kafka_consumer_checks,

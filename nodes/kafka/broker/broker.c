@@ -264,6 +264,14 @@ static const char *const commands[] = {[KAFKA_COMMAND_SHUTDOWN] = "controlled_sh
                                            "delete_controller_znode",
                                        NULL};
 
+static const char *const command_summaries[] = {
+    [KAFKA_COMMAND_SHUTDOWN] = "hand over all partitions, flush, and stop until a restart",
+    [KAFKA_COMMAND_LEAD] = "lead every partition in which this broker is in sync",
+    [KAFKA_COMMAND_PREFERRED] = "move the leadership of all partitions to their first replicas",
+    [KAFKA_COMMAND_UNCLEAN] = "elect any live replica for each partition without a leader",
+    [KAFKA_COMMAND_REPLACE] = "reassign the replicas of the broker in \"argument\" to this one",
+    [KAFKA_COMMAND_DELETE_CONTROLLER] = "in ZooKeeper mode, force the election of a controller"};
+
 const struct sim_node_kind kafka_broker_kind = {
     .name = "kafka_broker",
     .summary = "A Kafka broker: partitions, replication, in-sync replicas.",
@@ -278,6 +286,7 @@ const struct sim_node_kind kafka_broker_kind = {
     .bugs = kafka_broker_bugs,
     .bug_count = KAFKA_BROKER_BUGS,
     .commands = commands,
+    .command_summaries = command_summaries,
     .streams = true,
     .narrates = true,
     .logs = &kafka_logs,

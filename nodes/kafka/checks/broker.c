@@ -134,6 +134,10 @@ static void writable_finish(void *state, struct sim_checker *checker)
 
 static void reassignments_finish(void *state, struct sim_checker *checker)
 {
+    if (!kafka_has_rule(kafka_rules(sim_checker_setting(checker, KAFKA_SET_VERSION)),
+                        KAFKA_RULE_ALTER_PARTITION)) {
+        return; /* The controller learns of a new ISR up to a minute late. */
+    }
     const struct kafka_image *image = metadata(checker);
     for (uint32_t i = 0; image && i < image->partition_count; i++) {
         const struct kafka_partition_info *p = &image->partitions[i];

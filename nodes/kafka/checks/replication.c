@@ -59,7 +59,11 @@ static bool is_electable(const struct kafka_broker *b, const struct kafka_replic
     const struct kafka_partition_info *p = &b->image.partitions[leader->partition];
     const bool current =
         p->leader_epoch == leader->leader_epoch && p->partition_epoch >= leader->partition_epoch;
-    return current && ((p->isr | p->elr) & kafka_bit((int32_t)b->self));
+    const kafka_set self = kafka_bit((int32_t)b->self);
+    /* The controller may accept a proposal at any moment, unless the broker has restarted since. */
+    const bool proposed = leader->pending == KAFKA_ISR_EXPANDS && (leader->pending_isr & self) &&
+                          leader->joining_epoch == b->epoch && b->epoch >= 0;
+    return current && (proposed || ((p->isr | p->elr) & self));
 }
 
 static void judge_commit(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r)

@@ -132,7 +132,9 @@ static void read_config(struct kafka_topic_reader *reader, struct word pair,
             if (order->topic.configs[i] < configs[i].minimum) {
                 fail(reader, "INVALID_CONFIG: expected a value that this config allows", pair);
             }
-            return;
+            if (i != KAFKA_CONFIG_COMPACT || is(value, "delete")) {
+                return; /* Compaction itself is not modelled, which is reported below. */
+            }
         }
     }
     if (reader->other_config) {
