@@ -178,5 +178,6 @@ Test(kafka_capture, is_exported_from_a_recording)
     EXPECT_EXIT(0, "export $D/run.db --format pcap --out $D/a.pcap --from 5s --to 8s",
                 "left out BrokerHeartbeat");
     EXPECT_EXIT(2, "export $D/run.db --format pcap --out $D/b.pcap --from 1h", "sent none");
+    EXPECT_EXIT(2, "export $D/run.db --format pcap --out $D/b.pcap --from 9s --to 1s", "before");
     cr_expect(exists("a.pcap") && !exists("b.pcap"));
 }

@@ -65,7 +65,13 @@ Test(kafka_cluster, reads_the_output_of_any_version_in_any_order)
 Test(kafka_cluster, says_what_is_wrong)
 {
     static const char *const wrong[][2] = {
-        {"Error while executing topic command\n", "there is no partition"},
+        {"WARNING: something\n", "there is no partition"},
+        {HEADER(1) PARTITION(0, HEALTHY) "Error while executing topic command\n",
+         "line 3: expected a topic"},
+        {HEADER(1) "retention.ms=1\n" PARTITION(0, HEALTHY), "line 2: expected a topic"},
+        {"Topic: a PartitionCount: 1 Configs: flush.ms=1,\n", "line 1: Configs: expected"},
+        {"Topic: a PartitionCount: 1 Configs: min.insync.replicas=x\n", "line 1: INVALID_CONFIG"},
+        {PARTITION(0, HEALTHY) "Topic: a PartitionCount: 1 Configs: flush.ms=1", "no newline"},
         {HEADER(2) PARTITION(0, HEALTHY),
          "a has 2 partitions, and 1 are listed; is the output cut off?"},
         {HEADER(2) PARTITION(0, HEALTHY) PARTITION(0, HEALTHY), "a-0 is listed twice"},
@@ -81,6 +87,14 @@ Test(kafka_cluster, says_what_is_wrong)
         cr_expect(strstr(cluster.problem, wrong[i][1]), "%zu: %s", i, cluster.problem);
         cluster_release(&cluster);
     }
+}
+
+Test(kafka_cluster, never_merges_racks)
+{
+    cr_expect(cluster_read_racks(&cluster, "1 a/b\n2 a_b\n3 a+b\n4 rack\n"));
+    cr_expect_eq(cluster_zone(&cluster, "a/b"), 1);
+    cr_expect(runbook_read(&runbook, &cluster, "lose zone rack") && runbook.steps[0].brokers == 8);
+    cr_expect(!cluster_read_racks(&cluster, "5 DC 1\n"));
 }
 
 Test(kafka_cluster, refuses_a_topic_that_is_cut_off_at_any_byte)
@@ -231,6 +245,19 @@ Test(kafka_cluster, runs_with_the_imported_isr_and_names_the_real_ids)
                 "1 partitions have no leader", "broker1 is your 0, broker2 is your 7.");
     EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", "48.0 s and going on", "page cache",
                 "to spare from the start: a-0\n");
+}
+
+Test(kafka_cluster, warns_before_the_last_copy_of_an_offline_partition_goes)
+{
+    shell("cd $D; echo destroy 1 >steps; printf 'Topic: a PartitionCount: 1 Configs: "
+          "preallocate=true,unclean.leader.election.enable=FALSE\n" PARTITION(
+              0, "none Replicas: 1,2 Isr: 1\n") "' >topics; sed s/prea/prae/ topics >typo");
+    EXPECT_EXIT(2, "kafka import --topics $D/typo --out $D/c.json", "did you mean");
+    EXPECT_EXIT(0, "kafka import --topics $D/topics --out $D/c.json",
+                "without effect here: preallocate");
+    EXPECT_EXIT(0, "kafka what-if $D/c.json", "All brokers are in one zone");
+    EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10",
+                "last complete replica is destroyed: a-0");
 }
 
 Test(kafka_cluster, names_the_line_of_bad_input)

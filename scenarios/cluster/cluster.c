@@ -82,12 +82,17 @@ kafka_set cluster_all(const struct cluster *c)
 
 void cluster_zone_name(const char *rack, char zone[SIM_NAME_MAX])
 {
-    const size_t length = strlen(rack);
-    const char *end = length < SIM_NAME_MAX - 5 ? rack : rack + length - (SIM_NAME_MAX - 6);
-    const bool fits = length < SIM_NAME_MAX && isalpha((unsigned char)*rack);
-    (void)snprintf(zone, SIM_NAME_MAX, "%s%s", fits ? "" : "rack-", fits ? rack : end);
-    for (; *zone; zone++) {
-        *zone = isalnum((unsigned char)*zone) || strchr("._-", *zone) ? *zone : '_';
+    bool changed = snprintf(zone, SIM_NAME_MAX, "%s%s",
+                            isalpha((unsigned char)*rack) ? "" : "rack-", rack) >= SIM_NAME_MAX;
+    for (char *at = zone; *at; at++) {
+        if (!isalnum((unsigned char)*at) && !strchr("._-", *at)) {
+            *at = '_';
+            changed = true;
+        }
+    }
+    if (changed) {
+        (void)snprintf(zone + strnlen(zone, SIM_NAME_MAX - 8), 8, "-%06x",
+                       (unsigned)(sim_hash_bytes(rack, strlen(rack)) & 0xffffff));
     }
 }
 

@@ -24,9 +24,9 @@ struct cluster_broker {
 
 struct cluster_topic {
     char name[KAFKA_TOPIC_NAME];
-    char configs[400]; /* As described: " --config NAME=VALUE" for each that is modelled. */
-    uint32_t stated;   /* As described: its PartitionCount; 0: not given. */
-    uint32_t first;    /* Its partitions in the cluster's list. */
+    char configs[2000]; /* As described: " --config NAME=VALUE" for each. */
+    uint32_t stated;    /* As described: its PartitionCount; 0: not given. */
+    uint32_t first;     /* Its partitions in the cluster's list. */
     uint32_t count;
     uint32_t min_isr; /* From a scenario, as the next. */
     bool unclean;
@@ -85,7 +85,8 @@ int32_t cluster_place(const struct cluster *c, long id); /* -1: there is no such
 kafka_set cluster_all(const struct cluster *c);
 kafka_set cluster_zone(const struct cluster *c, const char *rack);
 struct cluster_topic *cluster_topic(const struct cluster *c, const char *name); /* Or NULL. */
-/* Turn a rack, which may be any text, into a name that scenarios allow. */
+/* Turn a rack, which may be any text, into a name that scenarios allow. A hash keeps racks
+ * apart that had to be changed. */
 void cluster_zone_name(const char *rack, char zone[SIM_NAME_MAX]);
 /* The node whose settings the active controller has; in ZooKeeper mode a broker. */
 const struct sim_plan_node *cluster_controller(const struct cluster *c);

@@ -7,6 +7,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "nodes/kafka/metadata/topics.h"
+
 #define BLANKS " \t\r"
 #define CUT_OFF "is the output cut off?"
 
@@ -107,6 +109,10 @@ static bool read_rack(struct cluster *c, uint32_t line, char *text, void *contex
     if (id < 0 || sscanf(at, "%255[^)" BLANKS "]", rack) != 1) {
         return cluster_fail(c, line, "expected a broker's id and its rack, such as: 1 eu-west-1a");
     }
+    at += strlen(rack);
+    if (!find(text, "id") && !strchr("#", at[strspn(at, BLANKS)])) {
+        return cluster_fail(c, line, "a rack is one word here, but \"%.80s\" follows it", at);
+    }
     if (cluster_place(c, id) >= 0) {
         return cluster_fail(c, line, "broker %ld is listed twice", id);
     }
@@ -147,36 +153,61 @@ static bool read_name(struct cluster *c, uint32_t line, const char *at, char nam
                         "expected a topic's name: up to 249 letters, digits, '.', '_' and '-'");
 }
 
-/* A comma ends a config, but for the list "compact,delete". */
-static int config_length(const char *at)
+/* Append "key=value" in the form of kafka-topics.sh --create. Only cleanup.policy needs all of a
+ * list, and the keys of vendors are unknown to Kafka. */
+static bool add_config(struct cluster_topic *topic, const char *at)
 {
-    const size_t length = strcspn(at, BLANKS ",;");
-    const size_t next = at[length] == ',' ? 1 + strcspn(at + length + 1, BLANKS ",;=") : 0;
-    return (int)(next > 1 && strchr(BLANKS ",", at[length + next]) ? length + next : length);
+    const size_t used = strlen(topic->configs);
+    size_t length = strcspn(at, BLANKS ",;");
+    if (strncmp(at, "confluent.", 10) == 0) {
+        return true;
+    }
+    if (strncmp(at, "cleanup.policy=compact,delete", 29) == 0 ||
+        strncmp(at, "cleanup.policy=delete,compact", 29) == 0) {
+        length = strchr(BLANKS ",", at[29]) ? 29 : length;
+    }
+    const size_t room = sizeof topic->configs - used;
+    const bool fits =
+        (size_t)snprintf(topic->configs + used, room, " --config %.*s", (int)length, at) < room;
+    for (char *letter = topic->configs + used; *letter; letter++) {
+        *letter = (char)tolower((unsigned char)*letter);
+    }
+    return fits;
+}
+
+/* "a=1,b=x,y,c=2": an item without '=' continues a list, unless it looks like a key. */
+static bool read_configs(struct cluster *c, uint32_t line, const char *at,
+                         struct cluster_topic *topic)
+{
+    topic->configs[0] = '\0';
+    for (bool more = !strchr(BLANKS, *at); more;) {
+        const size_t length = strcspn(at, BLANKS ",");
+        if (memchr(at, '=', length) ? !add_config(topic, at)
+                                    : length == 0 || memchr(at, '.', length)) {
+            return cluster_fail(
+                c, line,
+                "Configs: expected key=value, found \"%.60s\"; is the line wrapped or cut off?",
+                at);
+        }
+        more = at[length] == ',';
+        at += length + strspn(at + length, ", ");
+    }
+    char command[sizeof topic->configs + 16];
+    struct kafka_topic_reader reader = {.text = command};
+    struct kafka_topic_order order;
+    (void)snprintf(command, sizeof command, "--topic t%s", topic->configs);
+    return kafka_topic_next(&reader, &order) || cluster_fail(c, line, "%s", reader.error);
 }
 
 static bool read_header(struct cluster *c, uint32_t line, const char *text,
                         struct cluster_topic *topic)
 {
-    static const char *const modelled[] = {
-        "min.insync.replicas=", "unclean.leader.election.enable=",
-        "cleanup.policy=",      "retention.ms=",
-        "retention.bytes=",     "segment.bytes=",
-        "flush.messages=",      "max.message.bytes="};
     const long count = number_in(text, "PartitionCount");
-    const char *configs = find(text, "Configs");
     topic->stated = (uint32_t)count;
-    topic->configs[0] = '\0';
-    for (const char *at = configs; at && *at; at += strcspn(at, ","), at += strspn(at, ", ")) {
-        for (size_t i = 0; i < sizeof modelled / sizeof *modelled; i++) {
-            const size_t used = strlen(topic->configs);
-            if (strncmp(at, modelled[i], strlen(modelled[i])) == 0) {
-                (void)snprintf(topic->configs + used, sizeof topic->configs - used,
-                               " --config %.*s", config_length(at), at);
-            }
-        }
+    if (count <= 0 || !find(text, "Configs")) {
+        return cluster_fail(c, line, "expected a PartitionCount above 0, and Configs; " CUT_OFF);
     }
-    return count > 0 || cluster_fail(c, line, "PartitionCount is no number above 0; " CUT_OFF);
+    return read_configs(c, line, find(text, "Configs"), topic);
 }
 
 static bool read_state(struct cluster *c, uint32_t line, const char *text,
@@ -226,11 +257,23 @@ static bool read_partition(struct cluster *c, uint32_t line, const char *text,
     return read_state(c, line, text, &p->info);
 }
 
+/* A blank line, a warning, or what precedes the output, such as the command. */
+static bool is_harmless(const struct cluster *c, const char *text)
+{
+    const bool failed = strstr(text, "Error") || strstr(text, "ERROR") || strstr(text, "Exception");
+    return strchr("#$", text[strspn(text, BLANKS)]) ||
+           (!failed && (c->topic_count == 0 || strstr(text, "WARN")));
+}
+
 static bool read_line(struct cluster *c, uint32_t line, char *text, void *context)
 {
     char name[KAFKA_TOPIC_NAME] = "";
     if (!find(text, "Topic") && !find(text, "Isr")) {
-        return true; /* A warning of the tool. */
+        return is_harmless(c, text) ||
+               cluster_fail(c, line,
+                            "expected a topic or a partition, found \"%.80s\"; did the tool fail, "
+                            "or is a line wrapped?",
+                            text);
     }
     if (!read_name(c, line, find(text, "Topic"), name)) {
         return false;
@@ -308,6 +351,10 @@ bool cluster_read_topics(struct cluster *c, const char *text)
     if (isdigit((unsigned char)text[strlen(text) - 1]) &&
         last->isr != kafka_partition_replicas(last)) {
         return cluster_fail(c, 0, "the last line has a short Isr and no newline; " CUT_OFF);
+    }
+    const char *newline = strrchr(text, '\n');
+    if (newline && find(newline + 1, "Configs")) {
+        return cluster_fail(c, 0, "the last line has Configs and no newline; " CUT_OFF);
     }
     qsort(c->partitions, c->partition_count, sizeof *c->partitions, by_topic_and_number);
     infer_health(c);

@@ -13,7 +13,8 @@
 
 struct control_plane {
     bool zookeeper;
-    bool combined; /* Brokers are controllers, too. */
+    bool has_roles; /* process.roles is set, as only KRaft allows. */
+    bool combined;  /* Brokers are controllers, too. */
     uint32_t count;
     const char *voters; /* controller.quorum.voters; NULL: not given. */
 };
@@ -32,9 +33,11 @@ static struct control_plane read_control_plane(const struct cluster_import *impo
                 plane.count += *at == ',';
             }
         }
+        plane.has_roles |= strcmp(p.key, "process.roles") == 0 && *p.value;
         plane.combined |= strcmp(p.key, "process.roles") == 0 && strstr(p.value, "controller");
     }
-    plane.zookeeper = import->version ? strncmp(import->version, "zk-", 3) == 0 : plane.zookeeper;
+    plane.zookeeper = import->version ? strncmp(import->version, "zk-", 3) == 0
+                                      : plane.zookeeper && !plane.has_roles;
     return plane;
 }
 
@@ -237,7 +240,8 @@ static void stop_brokers_that_are_down(cJSON *root, const struct cluster *c)
                        "\"controlled_shutdown\"}}",
                        c->broker_count > 1 ? place + 1 : 0);
         cJSON_AddItemToArray(cJSON_GetObjectItem(root, "faults"), cJSON_Parse(fault));
-        printf("Broker %d is in sync nowhere, so it counts as down.\n", c->brokers[place].id);
+        printf("Broker %d is in sync with no leader, so it counts as down.\n",
+               c->brokers[place].id);
     }
 }
 

@@ -6,7 +6,7 @@
 
 struct report {
     struct cluster state; /* Predicted, to see which replicas are destroyed. */
-    bool *gone;           /* By partition: all its replicas are. */
+    bool *gone;           /* Room for a mark for each partition. */
     bool all;
     bool lost; /* The last table has lost records. */
 };
@@ -62,6 +62,12 @@ static void print_step(void *context, const struct runbook_step *step,
                : step->brokers & c->down    ? "down"
                                             : "up");
     }
+    for (uint32_t i = 0; i < c->partition_count; i++) { /* The load may not have reached them. */
+        const kafka_set complete = c->partitions[i].complete;
+        r->gone[i] = step->action == CLUSTER_DESTROY && complete && !(complete & ~concerned) &&
+                     !result->lossy[i];
+    }
+    cluster_print_names(c, "the last complete replica is destroyed", r->gone, r->all);
     if (cluster_apply(c, step->action, step->brokers).no_quorum) {
         puts(CLUSTER_NO_QUORUM);
     }

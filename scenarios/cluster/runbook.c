@@ -17,7 +17,9 @@ static bool read_brokers(struct cluster *c, uint32_t line, char **rest, kafka_se
 {
     bool zones = false;
     for (const char *word; (word = strtok_r(NULL, BLANKS, rest)) != NULL;) {
-        if (strcmp(word, "zone") == 0 || strcmp(word, "rack") == 0 || strcmp(word, "broker") == 0) {
+        const bool is_keyword =
+            strcmp(word, "zone") == 0 || strcmp(word, "rack") == 0 || strcmp(word, "broker") == 0;
+        if (is_keyword && !(zones && cluster_zone(c, word))) {
             zones = *word != 'b';
             continue;
         }

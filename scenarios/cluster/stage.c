@@ -10,6 +10,7 @@
 #include "scenarios/format/units.h"
 
 #define CREATED_NS (12 * SIM_S) /* By then the topics exist. */
+#define LOAD_NS (15 * SIM_S)    /* The brokers that were down have stopped, and the load begins. */
 #define REQUEST_NS (30 * SIM_S) /* The producers' request.timeout.ms. */
 #define RECORDS_MAX 150000      /* In a run: a few seconds of work. */
 #define SETTLE_NS (10 * SIM_S)
@@ -47,7 +48,12 @@ static void add_producer(struct builder *b, const char *topic, uint64_t rate)
     cJSON_AddStringToObject(config, "bootstrap.servers", b->brokers);
     cJSON_AddStringToObject(config, "topic", topic);
     cJSON_AddNumberToObject(config, "throughput", rate > 0 ? (double)rate : 1);
+    cJSON_AddStringToObject(node, "start", "absent");
     cJSON_AddItemToArray(b->nodes, node);
+    cJSON *fault = cJSON_CreateObject();
+    put(fault, "at", duration(LOAD_NS));
+    cJSON_AddStringToObject(fault, "join", topic);
+    cJSON_AddItemToArray(b->faults, fault);
 }
 
 /* Write the settings "topics" and "imported.lagging.replicas", and add the producers. */

@@ -5,7 +5,7 @@
 
 #include "scenarios/cluster/runbook.h"
 
-#define STAGE_WARM_UP_NS (60 * SIM_S) /* Before the first step. */
+#define STAGE_WARM_UP_NS (75 * SIM_S) /* Before the first step. */
 
 struct stage_phase { /* A step; of a roll, the stop or the return of one broker. */
     uint32_t step;

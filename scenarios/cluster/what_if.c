@@ -145,5 +145,9 @@ void cluster_what_if(const struct cluster *c, bool all)
     }
     print_losses(c, brokers, "one broker", KAFKA_BROKERS_MAX, all);
     print_losses(c, zones, "one zone", KAFKA_BROKERS_MAX, all);
+    if (zones.count == 0) {
+        printf("\nAll brokers are in one zone, or their racks were not imported. Losing it stops "
+               "every partition.\n");
+    }
     print_losses(c, pairs, "two brokers", PAIRS_SHOWN, all);
 }

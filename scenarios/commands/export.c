@@ -280,6 +280,10 @@ int command_export(int argc, char **argv)
     if (!read_request(&request, argc, argv)) {
         return EXIT_INPUT;
     }
+    if (request.what.to_ns > 0 && request.what.from_ns >= request.what.to_ns) {
+        fprintf(stderr, "fallacy export: --from must be before --to\n");
+        return EXIT_INPUT;
+    }
     if (request.what.format == EXPORT_PCAP) {
         struct recorded recorded;
         const bool written =
