@@ -122,6 +122,12 @@ static bool take_records(struct kafka_consumer *c, struct sim_env *env, uint32_t
         position->epoch = batch.epoch;
         if (batch.flags & KAFKA_BATCH_CONTROL) {
             position->offset = end;
+            if (!c->group.channel.key) { /* Its lag counts from here, past any aborted records. */
+                kafka_consumer_observe(c, env,
+                                       (struct kafka_observation){.what = KAFKA_SAW_COMMIT,
+                                                                  .partition = c->cursor,
+                                                                  .offset = end});
+            }
         } else if (position->offset < end) {
             /* There are gaps where transactions were aborted. */
             position->offset = batch.base > position->offset ? batch.base : position->offset;
