@@ -135,3 +135,62 @@ Test(kafka_guarantees, records_count_as_operations)
                 "No write of producer was acknowledged for");
     remove_folder();
 }
+
+#define PLAIN                                                                                      \
+    RUN "oracle_idempotent.json --verbose --set 'faults=[]' --set 'expect={\"as_documented\": "    \
+        "\"holds\"}'"
+
+Test(kafka_guarantees, refusals_are_counted_and_named)
+{
+    make_folder();
+    EXPECT_EXIT(0,
+                PLAIN PRODUCER
+                "num.records=9" PRODUCER "record.size=2000000" BROKER
+                "message.max.bytes=9000000 --set 'expect={\"refused\": 9, \"acked\": 0}'",
+                "RecordTooLargeException");
+    EXPECT_EXIT(
+        0, PLAIN BROKER "message.max.bytes=50 --set 'expect={\"write_availability\": \"== 0%\"}'",
+        "gives up records for orders-0: MESSAGE_TOO_LARGE");
+    EXPECT_EXIT(0,
+                PLAIN " --set 'faults=[{\"at\": \"5s\", \"kill\": [\"broker2\", \"broker3\"]}]' "
+                      "--set 'expect.refused=>= 1'",
+                "NOT_ENOUGH_REPLICAS");
+    EXPECT_EXIT(0, PLAIN CONSUMER "auto.offset.reset=none", "NoOffsetForPartitionException");
+    remove_folder();
+}
+
+Test(kafka_guarantees, a_batch_that_is_too_large_is_split)
+{
+    make_folder();
+    EXPECT_EXIT(0, PLAIN BROKER "message.max.bytes=500" PRODUCER "linger.ms=500" PRODUCER
+                                "num.records=200 --set expect.acked=200 --set expect.processed=200 "
+                                "--set expect.clients_agree=holds");
+    remove_folder();
+}
+
+Test(kafka_guarantees, transactions_that_time_out_are_counted_and_named)
+{
+    make_folder();
+    EXPECT_EXIT(0,
+                PLAIN PRODUCER
+                "transactional.id=t" PRODUCER "transaction.timeout.ms=2000" PRODUCER
+                "transaction.duration.ms=30000 --set expect.transactions_committed=0 --set "
+                "'expect.transactions_aborted=>= 3'",
+                "longer than transaction.timeout.ms", "INVALID_PRODUCER_EPOCH");
+    remove_folder();
+}
+
+#define RETENTION                                                                                  \
+    BROKER "log.retention.ms=5000" BROKER "log.roll.ms=1000" BROKER                                \
+           "log.retention.check.interval.ms=1000" BROKER "log.segment.delete.delay.ms=0"
+
+Test(kafka_guarantees, retention_hides_neither_skipped_nor_lost_records)
+{
+    make_folder();
+    EXPECT_EXIT(0,
+                RUN "oracle_auto_commit.json --set duration=100s --set faults[0].for=40s" RETENTION
+                    " --set expect.skipped=700..800 --set expect.overtaken=0");
+    EXPECT_EXIT(0, "run scenarios/kafka/lab_settings.json" PRODUCER "acks=1" RETENTION
+                   " --set 'expect={\"acked_lost\": \"685..695\", \"as_documented\": \"holds\"}'");
+    remove_folder();
+}

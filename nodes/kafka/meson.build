@@ -115,6 +115,7 @@ nodes_sources += files(
 nodes_sources += files(
   'checks/broker.c',
   'checks/clients.c',
+  'checks/exactly_once.c',
   'checks/failover.c',
   'checks/final_logs.c',
   'checks/history.c',

@@ -149,7 +149,8 @@ void story_headline(const struct sim_world *world, void *stream)
     } else if (!any) {
         char text[32];
         const bool wrote = m.write_outage_max_ns != SIM_UNMEASURED;
-        fprintf(stream, "Clients were served all the time; the longest wait for a %s was %s.\n",
+        fprintf(stream, "%s served all the time; the longest wait for a %s was %s.\n",
+                plan->workload_count > 0 ? "Clients were" : "Writers were",
                 wrote ? "write" : "read",
                 story_time(wrote ? m.write_outage_max_ns : m.read_outage_max_ns, text));
     }

@@ -218,6 +218,10 @@ struct totals {
 static void add(const struct sim_world *world, struct totals *t, const struct sim_wait *wait)
 {
     uint64_t length_ns = world->now_ns - sim_leadership_begin_ns(world, wait->group);
+    if (!wait->latency && sim_plan_group_kind(world->plan, wait->group)->generates_load) {
+        length_ns =
+            0; /* Nothing ever succeeded, so the time before its first write is no uptime. */
+    }
     raise_to(&length_ns, wait->outage_ns > 0 ? wait->outage_ns : 1);
     t->used = true;
     raise_to(&t->longest_ns, wait->longest_ns);

@@ -222,6 +222,7 @@ const struct sim_node_kind kafka_producer_kind = {
     .bugs = kafka_producer_bugs,
     .bug_count = KAFKA_PRODUCER_BUGS,
     .streams = true,
+    .narrates = true,
     .hears_closing = true,
     .generates_load = true,
     .tells = tells,

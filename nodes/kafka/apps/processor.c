@@ -127,6 +127,7 @@ const struct sim_node_kind kafka_processor_kind = {
     .setting_count = KAFKA_PROCESSOR_SETTING_COUNT,
     .configuration = &kafka_client_configuration,
     .streams = true,
+    .narrates = true,
     .hears_closing = true,
     .checks = kafka_processor_checks,
     .check_count = KAFKA_PROCESSOR_CHECKS,

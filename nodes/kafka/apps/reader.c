@@ -159,6 +159,7 @@ const struct sim_node_kind kafka_consumer_kind = {
     .commands = (const char *const[]){"close", NULL},
     .command_summaries = (const char *const[]){"commit, and leave the group"},
     .streams = true,
+    .narrates = true,
     .hears_closing = true,
     .checks = kafka_consumer_checks,
     .check_count = KAFKA_CONSUMER_CHECKS,

@@ -1,7 +1,5 @@
 #include "nodes/kafka/checks/clients.h"
 
-#include <inttypes.h>
-
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/coordinator/groups.h"
 
@@ -17,8 +15,11 @@ static struct kafka_account total_of(struct sim_checker *checker)
         if (!a) {
             break;
         }
-        sum.group = a->group ? a->group : sum.group;
         sum.given_up += a->given_up;
+        sum.refused += a->refused;
+        sum.commits += a->commits;
+        sum.aborts += a->aborts;
+        sum.aborted_records += a->aborted_records;
         sum.sent_lost += a->sent_lost;
         sum.acked_batches += a->acked_batches;
         sum.ack_sum_ns += a->ack_sum_ns;
@@ -38,8 +39,10 @@ static struct kafka_account total_of(struct sim_checker *checker)
 
 /* ---- Producers ----------------------------------------------------------------------------- */
 
-enum { GIVEN_UP, ACKED_LOST, SENT_LOST, ACK_GAP, ACK_MEAN, ACK_MAX };
+enum { REFUSED, GIVEN_UP, ACKED_LOST, SENT_LOST, ACK_GAP, ACK_MEAN, ACK_MAX };
 static const struct sim_figure acked_figures[] = {
+    [REFUSED] = {"refused", "records that got NOT_ENOUGH_REPLICAS or were too large, at least once",
+                 false},
     [GIVEN_UP] = {"given_up", "records that a producer gave up: they may be written or not", false},
     [ACKED_LOST] = {"acked_lost", "acknowledged records that are gone", false},
     [SENT_LOST] = {"sent_lost", "records that were sent with acks=0 and are gone", false},
@@ -77,6 +80,7 @@ static void acked_finish(void *state, struct sim_checker *checker)
 {
     const struct kafka_account sum = total_of(checker);
     sim_checker_figure(checker, ACKED_LOST, kafka_verdict(checker, KAFKA_LOST));
+    sim_checker_figure(checker, REFUSED, sum.refused);
     sim_checker_figure(checker, GIVEN_UP, sum.given_up);
     sim_checker_figure(checker, SENT_LOST, sum.sent_lost);
     sim_checker_figure(checker, ACK_GAP, ack_gap_ns(checker));
@@ -95,9 +99,21 @@ static void order_finish(void *state, struct sim_checker *checker)
     sim_checker_figure(checker, 0, kafka_verdict(checker, KAFKA_REORDERED));
 }
 
+enum { COMMITS, ABORTS, ABORTED_RECORDS };
+static const struct sim_figure transaction_figures[] = {
+    [COMMITS] = {"transactions_committed", "by their markers in the logs", false},
+    [ABORTS] = {"transactions_aborted", "by their producer, or by the coordinator", false},
+    [ABORTED_RECORDS] = {"aborted_records",
+                         "records that were written, but that read_committed never returns",
+                         false}};
+
 static void whole_finish(void *state, struct sim_checker *checker)
 {
+    const struct kafka_account sum = total_of(checker);
     (void)kafka_verdict(checker, KAFKA_TORN);
+    sim_checker_figure(checker, COMMITS, sum.commits);
+    sim_checker_figure(checker, ABORTS, sum.aborts);
+    sim_checker_figure(checker, ABORTED_RECORDS, sum.aborted_records);
 }
 
 /* ---- Consumers ----------------------------------------------------------------------------- */
@@ -159,9 +175,8 @@ static void joined_finish(void *state, struct sim_checker *checker)
         const uint32_t node = sim_checker_node(checker, i);
         const char *name = sim_checker_name(checker, node);
         const struct kafka_consumer *c = sim_checker_state(checker, node);
-        if (c && c->error) {
-            sim_checker_violate(checker, node, "%s has failed with %s", name,
-                                kafka_error_name(c->error));
+        if (c && c->failure) {
+            sim_checker_violate(checker, node, "%s has failed with %s", name, c->failure);
         }
         if (!c || c->group.state == KAFKA_NO_GROUP || c->group.state >= KAFKA_CLOSING) {
             continue;
@@ -204,128 +219,13 @@ static void owner_finish(void *state, struct sim_checker *checker)
     (void)kafka_verdict(checker, KAFKA_TWO_OWNERS);
 }
 
-/* ---- Processors: an output has the value of its input --------------------------------------- */
-
-enum { OUTPUTS, OUTPUTS_DOUBLED, OUTPUTS_MISSING };
-static const struct sim_figure output_figures[] = {
-    [OUTPUTS] = {"outputs", "committed records that the processors wrote", false},
-    [OUTPUTS_DOUBLED] = {"outputs_doubled", "of those, repetitions of another one", false},
-    [OUTPUTS_MISSING] = {"outputs_missing",
-                         "input records below the committed offset that have no output", false}};
-
-/* The parts of the check's map, which counts values. */
-enum { IN_ALL, IN_CONSUMED, OUT_COMMITTED };
-
-struct balance {
-    uint64_t outputs, doubled, missing;
-    bool transactional;
-    bool deleted; /* Retention has taken outputs. */
-    const char *reason;
-};
-
-static uint64_t count_up(struct sim_checker *checker, uint64_t part, uint64_t value)
-{
-    const uint64_t count = sim_checker_get(checker, part, value) + 1;
-    sim_checker_put(checker, part, value, count);
-    return count;
-}
-
-static void count_inputs(struct kafka_ledger *l, struct sim_checker *checker,
-                         const struct kafka_share *share, struct balance *balance)
-{
-    const struct kafka_final_log *log = kafka_final_log(l, share->partition);
-    for (uint64_t number = log->begin; share->first_processed >= 0 && number < log->end; number++) {
-        struct kafka_batch batch;
-        const struct kafka_write *w = kafka_final_batch(l, share->partition, number, &batch);
-        for (uint32_t i = 0; w && i < batch.count; i++) {
-            const int64_t offset = batch.base + i;
-            (void)count_up(checker, IN_ALL, kafka_batch_value(&batch, i));
-            if (w->fate == KAFKA_FATE_COMMITTED && offset >= share->first_processed &&
-                offset < share->committed) {
-                (void)count_up(checker, IN_CONSUMED, kafka_batch_value(&batch, i));
-                balance->missing++;
-            }
-        }
-    }
-    balance->reason = share->reason ? share->reason : balance->reason;
-}
-
-/* An output whose marker is still missing is neither missing nor doubled. */
-static void count_output(struct sim_checker *checker, uint64_t value, bool committed,
-                         struct balance *balance)
-{
-    const uint64_t owed = sim_checker_get(checker, IN_CONSUMED, value);
-    if (owed > 0) {
-        sim_checker_put(checker, IN_CONSUMED, value, owed - 1);
-        balance->missing--;
-    }
-    if (committed) {
-        const uint64_t copies = count_up(checker, OUT_COMMITTED, value);
-        sim_checker_exercise(checker);
-        balance->outputs++;
-        balance->doubled += copies > 1 && copies > sim_checker_get(checker, IN_ALL, value);
-    }
-}
-
-static void count_outputs(struct kafka_ledger *l, struct sim_checker *checker, uint64_t group,
-                          uint32_t partition, struct balance *balance)
-{
-    const struct kafka_final_log *log = kafka_final_log(l, partition);
-    balance->deleted = balance->deleted || log->start > 0;
-    for (uint64_t number = log->begin; number < log->end; number++) {
-        struct kafka_batch batch;
-        const struct kafka_write *w = kafka_final_batch(l, partition, number, &batch);
-        if (!w || w->fate == KAFKA_FATE_ABORTED || kafka_account(l, w->node)->group != group) {
-            continue;
-        }
-        balance->transactional = w->txn != NULL;
-        for (uint32_t i = 0; i < batch.count; i++) {
-            count_output(checker, kafka_batch_value(&batch, i), w->fate == KAFKA_FATE_COMMITTED,
-                         balance);
-        }
-    }
-}
-
-static void once_finish(void *state, struct sim_checker *checker)
-{
-    struct kafka_ledger *l = kafka_ledger_of(checker);
-    const uint64_t group = total_of(checker).group;
-    struct balance b = {0};
-    if (!group) {
-        return;
-    }
-    for (uint32_t i = 0; i < l->shares.count; i++) {
-        const struct kafka_share *share = kafka_row(l, &l->shares, i, sizeof *share);
-        if (share->group == group) {
-            count_inputs(l, checker, share, &b);
-        }
-    }
-    for (uint32_t partition = 0; partition < l->logs.count; partition++) {
-        count_outputs(l, checker, group, partition, &b);
-    }
-    b.missing = b.deleted ? 0 : b.missing;
-    const char *reason = !b.transactional ? ", as processing without a transactional.id allows"
-                         : l->damage      ? l->damage
-                         : b.doubled == 0 && b.reason ? b.reason
-                                                      : kafka_all_findings(l, KAFKA_TORN).reason;
-    if (b.doubled + b.missing > 0) {
-        sim_checker_violate(checker, SIM_NOBODY,
-                            "%" PRIu64 " of %" PRIu64 " outputs repeat another one, and %" PRIu64
-                            " are missing%s",
-                            b.doubled, b.outputs, b.missing, reason ? reason : "");
-    }
-    sim_checker_figure(checker, OUTPUTS, b.outputs);
-    sim_checker_figure(checker, OUTPUTS_DOUBLED, b.doubled);
-    sim_checker_figure(checker, OUTPUTS_MISSING, b.missing);
-}
-
 /* ---- The tables ---------------------------------------------------------------------------- */
 
 /* clang-format off */
 #define COMMITTED_WHOLE \
     {.name = "committed_whole", \
      .summary = "A transaction is committed in all partitions or in none, as its producer was told.", \
-     .finish = whole_finish}
+     .finish = whole_finish, FIGURES(transaction_figures)}
 #define CONSUMER_CHECKS \
     {.name = "group_joined", \
      .summary = "At the end every consumer that runs is a member of a stable group.", \
@@ -365,8 +265,8 @@ const struct sim_check_kind kafka_processor_checks[KAFKA_PROCESSOR_CHECKS] = {
     {.name = "exactly_once",
      .summary = "Each input record below the committed offset has an output, and no input has two "
                 "committed ones.",
-     .finish = once_finish,
-     FIGURES(output_figures)},
+     .finish = kafka_exactly_once_finish,
+     FIGURES(kafka_output_figures)},
     COMMITTED_WHOLE,
     CONSUMER_CHECKS,
 };

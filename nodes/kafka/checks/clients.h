@@ -18,6 +18,8 @@ void kafka_ledger_told(void *state, struct sim_checker *checker, const struct si
 void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t node,
                            const void *observation);
 void kafka_ledger_finish(void *state, struct sim_checker *checker);
+extern const struct sim_figure kafka_output_figures[3];
+void kafka_exactly_once_finish(void *state, struct sim_checker *checker);
 void kafka_hanging_finish(void *state, struct sim_checker *checker);
 void kafka_history_finish(void *state, struct sim_checker *checker);
 

@@ -39,14 +39,15 @@ static bool begin(struct sim_log *log, uint64_t process, enum sim_txn_outcome ou
     return sim_log_begin(log, txn, SIM_LOG_DATA) == SIM_OK;
 }
 
-/* A batch that was given up may arrive at any time, so it is a process of its own. */
+/* A batch that was given up or split off is out of line, so it is a process of its own. */
 static bool add_sends(struct kafka_ledger *l, struct sim_log *log, bool read_committed)
 {
     bool fine = true;
     for (uint32_t i = 0; fine && i < l->writes.count; i++) {
         const struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
-        const uint64_t producer =
-            w->done ? (uint64_t)(w->node + 1) << 32 | w->client : (uint64_t)l->stretches.count + i;
+        const uint64_t producer = w->done && !(w->traits & KAFKA_TRAIT_SPLIT_OFF)
+                                      ? (uint64_t)(w->node + 1) << 32 | w->client
+                                      : (uint64_t)l->stretches.count + i;
         fine = begin(log, producer, outcome_of(l, w, read_committed));
         for (uint32_t r = 0; fine && r < w->count; r++) {
             fine = sim_log_send(log, w->partition, w->number + r,

@@ -160,6 +160,11 @@ void kafka_ledger_told(void *state, struct sim_checker *checker, const struct si
         log->unclean_epoch =
             told->words[3] && epoch > log->unclean_epoch ? epoch : log->unclean_epoch;
     }
+    struct kafka_succession *s = log && log->written ? sim_checker_alloc(checker, sizeof *s) : NULL;
+    if (s) {
+        *s = (struct kafka_succession){log->successions, epoch, (int64_t)told->words[2]};
+        log->successions = s;
+    }
 }
 
 void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t node,

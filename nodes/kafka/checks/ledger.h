@@ -39,7 +39,8 @@ struct kafka_finding {
 /* Of a node. The figures of a consumer group are on the account of its first member. */
 struct kafka_account {
     struct kafka_finding findings[KAFKA_ANOMALIES];
-    uint64_t given_up, sent_lost;
+    uint64_t given_up, sent_lost, refused;
+    uint64_t commits, aborts, aborted_records;
     uint64_t acked_batches, ack_sum_ns, ack_max_ns;
     bool timed_out; /* One of its requests may have arrived late. */
     uint64_t group; /* That of its consumer. */
@@ -64,7 +65,7 @@ struct kafka_write {            /* A batch that a producer has sent. */
     int64_t offset;   /* As the producer was told; -1. */
     int64_t found_at; /* Of its first copy in the final log. */
     uint32_t partition, count, node, client;
-    int32_t leader_epoch; /* As known to the producer at the last attempt. */
+    int32_t leader_epoch; /* That wrote it, as the producer was told. */
     uint16_t traits;
     uint16_t copies; /* In the final log. */
     uint8_t fate;
@@ -97,7 +98,14 @@ struct kafka_share { /* A partition as a group, or a consumer without one, reads
     int64_t committed;       /* Without a group: polled. -1: none. */
     int64_t first_processed; /* -1: none. */
     uint64_t read_ns;
+    int64_t read_end;   /* Of all that was polled. */
     const char *reason; /* Why records may be skipped. */
+};
+
+struct kafka_succession { /* A new leader of a partition that was written to. */
+    struct kafka_succession *next;
+    int32_t epoch;
+    int64_t end; /* Of its log. */
 };
 
 struct kafka_final_log {   /* Of a partition. */
@@ -105,6 +113,7 @@ struct kafka_final_log {   /* Of a partition. */
     int32_t unclean_epoch; /* and of one that was elected uncleanly; 0: none. */
     uint32_t min_isr;      /* The lowest at an acknowledgement; 0: unknown. */
     bool written;
+    struct kafka_succession *successions;
     struct kafka_stretch *stretches;
     /* At the end: */
     const struct kafka_replica *leader; /* NULL: none. */
@@ -189,6 +198,8 @@ const struct kafka_journal *kafka_final_journal(struct kafka_ledger *l, uint32_t
 
 struct kafka_write *kafka_write_of(struct kafka_ledger *l, uint32_t partition, uint64_t first_value,
                                    uint64_t created_ns);
+/* Was the batch acknowledged, and in the log until retention deleted it? */
+bool kafka_write_is_deleted(const struct kafka_final_log *log, const struct kafka_write *w);
 void kafka_writes_observed(struct kafka_ledger *l, uint32_t node,
                            const struct kafka_observation *o);
 void kafka_writes_judge(struct kafka_ledger *l);

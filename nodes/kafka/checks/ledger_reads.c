@@ -125,7 +125,10 @@ static void note_poll(struct kafka_ledger *l, uint32_t node, struct kafka_share 
     kafka_raise(&kafka_account(l, node)->delay_max_ns,
                 sim_checker_now_ns(l->checker) - write->sent_ns);
     end_gap(l, share);
-    note_overtaking(l, node, write, o->count);
+    if (o->offset >= share->read_end && !(write->traits & KAFKA_TRAIT_SPLIT_OFF)) {
+        share->read_end = stretch->end;
+        note_overtaking(l, node, write, o->count);
+    }
     judge_owner(l, node, share, o);
 }
 
@@ -244,26 +247,38 @@ static void judge_read(struct kafka_ledger *l, const struct kafka_read *read)
     }
 }
 
+static void judge_processing(struct kafka_ledger *l, const struct kafka_share *share, int64_t base,
+                             uint32_t count)
+{
+    for (int64_t offset = base > share->first_processed ? base : share->first_processed;
+         offset < base + count && offset < share->committed; offset++) {
+        kafka_judged(l, share->account, KAFKA_SKIPPED, 1);
+        if (!(kafka_recall(l, KAFKA_KEY_DONE, share->partition, done_key(share, offset)) >>
+                  offset % 32 &
+              1)) {
+            kafka_found(l, share->account, KAFKA_SKIPPED, 1,
+                        share->reason ? share->reason : l->damage,
+                        "the first is at offset %" PRId64 " of partition %" PRIu32, offset,
+                        share->partition);
+        }
+    }
+}
+
+/* Of the records that retention has deleted, and then of those in the log. */
 static void judge_skips(struct kafka_ledger *l, const struct kafka_share *share,
                         const struct kafka_final_log *log)
 {
+    for (const struct kafka_write *w = l->first_acked; log->start > 0 && w; w = w->next_acked) {
+        if (w->partition == share->partition && kafka_write_is_deleted(log, w) &&
+            (!w->txn || w->txn->state == KAFKA_SEEN_COMMITTED)) {
+            judge_processing(l, share, w->offset, w->count);
+        }
+    }
     for (uint64_t number = log->begin; number < log->end; number++) {
         struct kafka_batch batch;
         const struct kafka_write *w = kafka_final_batch(l, share->partition, number, &batch);
-        for (int64_t offset = batch.base;
-             w && w->fate == KAFKA_FATE_COMMITTED && offset < batch.base + batch.count; offset++) {
-            if (offset < share->first_processed || offset >= share->committed) {
-                continue;
-            }
-            kafka_judged(l, share->account, KAFKA_SKIPPED, 1);
-            if (!(kafka_recall(l, KAFKA_KEY_DONE, share->partition, done_key(share, offset)) >>
-                      offset % 32 &
-                  1)) {
-                kafka_found(l, share->account, KAFKA_SKIPPED, 1,
-                            share->reason ? share->reason : l->damage,
-                            "the first is at offset %" PRId64 " of partition %" PRIu32, offset,
-                            share->partition);
-            }
+        if (w && w->fate == KAFKA_FATE_COMMITTED) {
+            judge_processing(l, share, batch.base, batch.count);
         }
     }
 }

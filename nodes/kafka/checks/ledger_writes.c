@@ -73,6 +73,10 @@ static void note_result(struct kafka_ledger *l, uint32_t node, const struct kafk
     struct kafka_write *write = kafka_write_of(l, o->partition, o->first_value, o->created_ns);
     if (o->error) {
         kafka_account(l, node)->given_up += o->count;
+    } else if (o->what == KAFKA_SAW_REFUSAL) {
+        kafka_account(l, node)->refused += o->count;
+    } else if (write && o->what == KAFKA_SAW_SPLIT) {
+        write->count = o->count;
     } else if (write && o->what == KAFKA_SAW_RENUMBERING) {
         write->renumbered = true;
     } else if (write && !write->done) {
@@ -159,6 +163,15 @@ const char *kafka_torn_reason(struct kafka_ledger *l, uint32_t node)
 
 /* ---- At the end ---------------------------------------------------------------------------- */
 
+bool kafka_write_is_deleted(const struct kafka_final_log *log, const struct kafka_write *w)
+{
+    bool deleted = w->copies == 0 && w->offset >= 0 && w->offset < log->start;
+    for (const struct kafka_succession *s = log->successions; deleted && s; s = s->next) {
+        deleted = s->epoch <= w->leader_epoch || s->end > w->offset;
+    }
+    return deleted;
+}
+
 static void judge_presence(struct kafka_ledger *l, const struct kafka_write *w)
 {
     const struct kafka_final_log *log = kafka_final_log(l, w->partition);
@@ -169,7 +182,7 @@ static void judge_presence(struct kafka_ledger *l, const struct kafka_write *w)
         kafka_account(l, w->node)->sent_lost += missing && !in_flight && !deleted ? w->count : 0;
     } else if (w->done) {
         kafka_judged(l, w->node, KAFKA_LOST, w->count);
-        if (missing && w->offset >= log->start) {
+        if (missing && !kafka_write_is_deleted(log, w)) {
             kafka_found(l, w->node, KAFKA_LOST, w->count, loss_reason(l, log, w),
                         "the first was at offset %" PRId64 " of partition %" PRIu32, w->offset,
                         w->partition);
@@ -217,6 +230,9 @@ static void judge_atomicity(struct kafka_ledger *l, const struct kafka_write *w)
     } else if (w->txn->fates & ~(1u << w->fate)) {
         contradiction = "other records of its transaction are not";
     }
+    struct kafka_account *account = kafka_account(l, w->node);
+    *(committed ? &account->commits : &account->aborts) += w->txn->fates == 0 && !contradiction;
+    account->aborted_records += committed ? 0 : w->count;
     w->txn->fates |= (uint8_t)(contradiction ? 0 : 1u << w->fate);
     kafka_judged(l, w->node, KAFKA_TORN, w->count);
     if (contradiction) {
@@ -268,7 +284,7 @@ void kafka_writes_judge(struct kafka_ledger *l)
     for (uint32_t i = 0; i < l->writes.count; i++) {
         const struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
         judge_presence(l, w);
-        if (w->done && w->copies > 0) {
+        if (w->done && w->copies > 0 && !(w->traits & KAFKA_TRAIT_SPLIT_OFF)) {
             judge_order(l, w, i);
         }
         if (w->txn && w->fate >= KAFKA_FATE_COMMITTED) {

@@ -73,9 +73,7 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
 static bool takes_more(const struct kafka_pending *batch, uint32_t size_bytes, int64_t limit)
 {
     return batch && batch->attempts == 0 && batch->count < KAFKA_BATCH_RECORDS &&
-           kafka_batch_size(&(struct kafka_batch){.count = batch->count + 1,
-                                                  .value_bytes = (batch->size_bytes + size_bytes) /
-                                                                 (batch->count + 1)}) <= limit;
+           encoded_bytes(batch->count + 1, batch->size_bytes + size_bytes) <= limit;
 }
 
 /* A full batch does not linger. */
@@ -98,7 +96,9 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t
     }
     const uint32_t partition = lane_of(p, key);
     struct kafka_pending *batch = p->lanes[partition].last;
-    if (!takes_more(batch, size_bytes, limit)) {
+    const bool too_large =
+        encoded_bytes(1, size_bytes) > setting(p, env, KAFKA_PRODUCER_REQUEST_SIZE);
+    if (too_large || !takes_more(batch, size_bytes, limit)) {
         close_batch(p, env, batch);
         batch = new_batch(p, env, partition);
     }
@@ -111,12 +111,43 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint64_t
     }
     batch->size_bytes += size_bytes;
     p->buffered_bytes += size_bytes;
+    if (too_large) {
+        kafka_producer_observe(p, env, batch,
+                               (struct kafka_observation){.what = KAFKA_SAW_REFUSAL});
+        kafka_producer_finish(p, env, batch, KAFKA_MESSAGE_TOO_LARGE);
+    }
     p->sticky_bytes += key == KAFKA_NO_KEY ? size_bytes : 0;
     if (p->sticky_bytes >= limit) {
         p->sticky_bytes = 0;
         p->sticky = (uint32_t)sim_random_between(env, 0, lane_count(p) - 1);
     }
     return true;
+}
+
+void kafka_producer_split(struct kafka_producer *p, struct sim_env *env,
+                          struct kafka_pending *batch)
+{
+    const uint32_t kept = batch->count / 2;
+    struct kafka_pending *rest = sim_alloc(env, sizeof *rest);
+    uint8_t *values =
+        kafka_message_copy(env, batch->values + 8 * (size_t)kept, 8 * (batch->count - kept)).bytes;
+    if (!rest || !values) {
+        return;
+    }
+    *rest = *batch;
+    batch->size_bytes = batch->size_bytes / batch->count * kept;
+    batch->count = kept;
+    batch->next = rest;
+    rest->values = values;
+    rest->count -= kept;
+    rest->size_bytes -= batch->size_bytes;
+    rest->sequence += rest->sequence < 0 ? 0 : (int32_t)kept;
+    p->lanes[batch->partition].last = rest->next ? p->lanes[batch->partition].last : rest;
+    kafka_producer_observe(p, env, batch, (struct kafka_observation){.what = KAFKA_SAW_SPLIT});
+    kafka_producer_observe(p, env, rest,
+                           (struct kafka_observation){.what = KAFKA_SAW_SEND,
+                                                      .traits = kafka_producer_traits(p, env) |
+                                                                KAFKA_TRAIT_SPLIT_OFF});
 }
 
 void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
@@ -141,6 +172,9 @@ void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
     batch->next = NULL;
     *(p->done ? &p->done_last->next : &p->done) = batch;
     p->done_last = batch;
+    if (error) {
+        kafka_producer_log(p, env, batch, error, true);
+    }
     kafka_producer_observe(p, env, batch, (struct kafka_observation){.what = KAFKA_SAW_RESULT});
 }
 

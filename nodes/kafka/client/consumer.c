@@ -15,10 +15,10 @@ void kafka_consumer_observe(const struct kafka_consumer *c, struct sim_env *env,
     sim_observe(env, c->routes.brokers, &observation);
 }
 
-void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, int error)
+void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, const char *failure)
 {
-    sim_log(env, "the consumer fails: %s", kafka_error_name(error));
-    c->error = error;
+    sim_log(env, "the consumer fails: %s", failure);
+    c->failure = failure;
     kafka_member_leave(c, env);
     c->group.state = KAFKA_CLOSED;
 }
@@ -40,12 +40,17 @@ void kafka_consumer_seek(struct kafka_consumer *c, uint32_t partition, int64_t o
 void kafka_consumer_reset(struct kafka_consumer *c, struct sim_env *env, uint32_t partition,
                           int cause)
 {
+    if (cause) {
+        sim_log(env, "loses its position in %s-%u: %s", sim_setting_text(env, c->routes.topic),
+                partition, kafka_error_name(cause));
+    }
     c->positions[partition].state = KAFKA_RESETTING;
     kafka_consumer_observe(c, env,
                            (struct kafka_observation){
                                .what = KAFKA_SAW_RESET, .partition = partition, .error = cause});
     if (consumer_setting(c, env, KAFKA_CONSUMER_RESET) == KAFKA_RESET_NONE) {
-        kafka_consumer_fail(c, env, KAFKA_OFFSET_OUT_OF_RANGE);
+        kafka_consumer_fail(c, env,
+                            cause ? "OffsetOutOfRangeException" : "NoOffsetForPartitionException");
     }
 }
 

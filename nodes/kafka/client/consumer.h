@@ -112,11 +112,11 @@ struct kafka_member { /* The consumer's side of its group. */
 };
 
 struct kafka_consumer {
-    uint32_t settings; /* The first of its own. */
-    uint32_t timers;   /* One for each broker. */
-    uint64_t bugs;     /* enum kafka_consumer_bug; the kind may set it after the boot. */
-    int error;         /* Not KAFKA_NONE: the consumer has failed with it, and is closed. */
-    uint32_t gained;   /* Partitions assigned to it since the application last reset this. */
+    uint32_t settings;   /* The first of its own. */
+    uint32_t timers;     /* One for each broker. */
+    uint64_t bugs;       /* enum kafka_consumer_bug; the kind may set it after the boot. */
+    const char *failure; /* Kafka's error or exception that has closed it; NULL: none. */
+    uint32_t gained;     /* Partitions assigned to it since the application last reset this. */
     struct kafka_routes routes;
     struct kafka_member group;
     struct kafka_position *positions; /* By partition; NULL: the topic is not known yet. */

@@ -55,7 +55,7 @@ void kafka_consumer_seek(struct kafka_consumer *c, uint32_t partition, int64_t o
 /* Apply auto.offset.reset. `cause`: OFFSET_OUT_OF_RANGE, or NONE if no offset is committed. */
 void kafka_consumer_reset(struct kafka_consumer *c, struct sim_env *env, uint32_t partition,
                           int cause);
-void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, int error);
+void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, const char *failure);
 
 /* fetches.c */
 void kafka_fetches_send(struct kafka_consumer *c, struct sim_env *env);

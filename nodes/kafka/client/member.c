@@ -207,7 +207,7 @@ void kafka_consumer_restart(struct kafka_consumer *c, struct sim_env *env)
 {
     assert(c->group.channel.key);
     kafka_member_leave(c, env);
-    c->error = KAFKA_NONE;
+    c->failure = NULL;
     c->group.state = KAFKA_OUTSIDE;
     kafka_member_advance(c, env);
 }
@@ -231,11 +231,12 @@ static void take_error(struct kafka_consumer *c, struct sim_env *env, int error)
     case KAFKA_UNKNOWN_MEMBER_ID:
     case KAFKA_ILLEGAL_GENERATION:
     case KAFKA_FENCED_MEMBER_EPOCH:
+        sim_log(env, "loses its partitions: %s", kafka_error_name(error));
         lose_all(c, env);
         m->id = error == KAFKA_UNKNOWN_MEMBER_ID ? 0 : m->id;
         break;
     default:
-        kafka_consumer_fail(c, env, error);
+        kafka_consumer_fail(c, env, kafka_error_name(error));
         break;
     }
 }
@@ -278,7 +279,7 @@ bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
         m->heartbeat_due = true;
     } else if (timer != TIMER_POLL) {
         return false;
-    } else if (!c->waits) {
+    } else if (!c->waits && m->state != KAFKA_CLOSED) {
         sim_log(env, "the consumer leaves its group: max.poll.interval.ms is over");
         kafka_member_leave(c, env);
     }

@@ -23,6 +23,30 @@ void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,
     sim_observe(env, p->routes.brokers, &observation);
 }
 
+uint32_t kafka_producer_traits(const struct kafka_producer *p, const struct sim_env *env)
+{
+    const int32_t acks = acks_of(p, env);
+    return (acks == 0 ? KAFKA_TRAIT_ACKS_0 : 0u) | (acks == 1 ? KAFKA_TRAIT_ACKS_1 : 0u) |
+           (p->id >= 0 ? KAFKA_TRAIT_IDEMPOTENT : 0u) |
+           (p->transactional ? KAFKA_TRAIT_TRANSACTIONAL : 0u) |
+           (setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) > 1 ? KAFKA_TRAIT_PIPELINED : 0u);
+}
+
+void kafka_producer_log(struct kafka_producer *p, struct sim_env *env,
+                        const struct kafka_pending *batch, int error, bool final)
+{
+    uint64_t *word = &p->logged[final][(uint32_t)error / 64 % 2];
+    const uint64_t bit = UINT64_C(1) << (uint32_t)error % 64;
+    if (!(*word & bit)) {
+        *word |= bit;
+        sim_log(env, "%s records for %s-%u: %s", final ? "gives up" : "retries",
+                sim_setting_text(env, p->routes.topic), batch->partition,
+                error == KAFKA_MESSAGE_TOO_LARGE && batch->attempts == 0
+                    ? "RecordTooLargeException (max.request.size)"
+                    : kafka_error_name(error));
+    }
+}
+
 void kafka_producer_wake_at(struct kafka_producer *p, struct sim_env *env, uint64_t due_ns)
 {
     if (due_ns < p->due_ns) {

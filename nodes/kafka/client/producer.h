@@ -28,6 +28,7 @@ enum kafka_producer_setting {
     KAFKA_PRODUCER_DELIVERY_TIMEOUT,
     KAFKA_PRODUCER_LINGER,
     KAFKA_PRODUCER_BATCH_SIZE,
+    KAFKA_PRODUCER_REQUEST_SIZE,
     KAFKA_PRODUCER_BUFFER,
     KAFKA_PRODUCER_IN_FLIGHT,
     KAFKA_PRODUCER_TRANSACTIONAL_ID,
@@ -48,6 +49,7 @@ extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-
     KAFKA_NUMBER("delivery.timeout.ms", 120000, 1, "after this a record is given up"), \
     KAFKA_NUMBER("linger.ms", 5, 0, "a batch waits this long for more records"), \
     KAFKA_NUMBER("batch.size", 16384, 0, "bytes of a batch"), \
+    KAFKA_NUMBER("max.request.size", 1048576, 0, "the producer refuses larger records"), \
     KAFKA_NUMBER("buffer.memory", 33554432, 1, "bytes that may wait, over all partitions"), \
     KAFKA_NUMBER("max.in.flight.requests.per.connection", 5, 1, \
         "requests to a broker that may wait for answers"), \
@@ -111,7 +113,8 @@ struct kafka_producer {
     struct kafka_request *requests; /* In flight. */
     uint32_t request_count, request_capacity;
     int32_t request_number;
-    int64_t id; /* -1: not idempotent, or none yet. */
+    uint64_t logged[2][2]; /* A bit for each error that it has logged: as retried, as final. */
+    int64_t id;            /* -1: not idempotent, or none yet. */
     int32_t epoch;
     struct kafka_producer_txn txn;
     struct kafka_pending *done, *done_last; /* To be reported. */

@@ -18,6 +18,7 @@ struct kafka_pending { /* A batch that waits or is in flight. */
     int32_t sequence; /* -1: none yet. A retry keeps it, and the epoch. */
     int32_t epoch;
     bool renumbered;
+    bool refused;        /* A broker has refused it. */
     bool in_doubt;       /* An attempt may have written it. */
     int32_t request;     /* Number of the request that carries it; 0: it waits. */
     uint64_t created_ns; /* Differs between the batches of a producer. */
@@ -69,6 +70,13 @@ static inline bool is_idempotent(const struct kafka_producer *p, const struct si
     return setting(p, env, KAFKA_PRODUCER_IDEMPOTENCE) && acks_of(p, env) < 0;
 }
 
+/* The size of a batch in Kafka's format, if the values of its records have `size_bytes` in all. */
+static inline uint32_t encoded_bytes(uint32_t count, uint32_t size_bytes)
+{
+    return kafka_batch_size(
+        &(struct kafka_batch){.count = count, .value_bytes = size_bytes / count});
+}
+
 static inline uint32_t lane_count(const struct kafka_producer *p)
 {
     return p->lanes ? p->routes.count : 0;
@@ -92,7 +100,16 @@ void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,
                             const struct kafka_pending *batch,
                             struct kafka_observation observation);
 
+/* Write the first case of each error to the node's log. */
+void kafka_producer_log(struct kafka_producer *p, struct sim_env *env,
+                        const struct kafka_pending *batch, int error, bool final);
+uint32_t kafka_producer_traits(const struct kafka_producer *p,
+                               const struct sim_env *env); /* enum kafka_trait */
+
 /* accumulator.c */
+/* Move the second half of a batch's records to a new batch after it. */
+void kafka_producer_split(struct kafka_producer *p, struct sim_env *env,
+                          struct kafka_pending *batch);
 void kafka_producer_know_topic(struct kafka_producer *p, struct sim_env *env);
 void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
                            struct kafka_pending *batch, int error);

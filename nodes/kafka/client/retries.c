@@ -30,13 +30,17 @@ static uint32_t meaning_of(int error)
     }
 }
 
+static bool has_rule(const struct sim_env *env, enum kafka_rule rule)
+{
+    return kafka_has_rule(kafka_rules(sim_setting(env, KAFKA_CLIENT_VERSION)), rule);
+}
+
 static void try_again(struct kafka_producer *p, struct sim_env *env, struct kafka_pending *batch)
 {
     const uint64_t most_ns = setting_ns(p, env, KAFKA_PRODUCER_BACKOFF_MAX);
     const uint32_t doubled = batch->attempts < 10 ? batch->attempts - 1 : 10;
     uint64_t pause_ns = kafka_ms(env, KAFKA_CLIENT_BACKOFF);
-    if (kafka_has_rule(kafka_rules(sim_setting(env, KAFKA_CLIENT_VERSION)),
-                       KAFKA_RULE_EXPONENTIAL_BACKOFF)) {
+    if (has_rule(env, KAFKA_RULE_EXPONENTIAL_BACKOFF)) {
         pause_ns = pause_ns << doubled < most_ns ? pause_ns << doubled : most_ns;
         pause_ns = pause_ns * 4 / 5 + sim_random_between(env, 0, pause_ns * 2 / 5);
     }
@@ -128,6 +132,19 @@ void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
     uint32_t meaning = meaning_of(error);
     batch->request = 0;
     batch->in_doubt = batch->in_doubt || (meaning & IN_DOUBT);
+    if (!batch->refused &&
+        (error == KAFKA_NOT_ENOUGH_REPLICAS || error == KAFKA_MESSAGE_TOO_LARGE)) {
+        batch->refused = true;
+        kafka_producer_observe(p, env, batch,
+                               (struct kafka_observation){.what = KAFKA_SAW_REFUSAL});
+    }
+    if (error == KAFKA_MESSAGE_TOO_LARGE && batch->count > 1) {
+        kafka_producer_log(p, env, batch, error, false);
+        /* Older releases split by batch.size, which gives the same batch again (KAFKA-8350). */
+        (has_rule(env, KAFKA_RULE_SPLIT_IN_HALVES) ? kafka_producer_split : try_again)(p, env,
+                                                                                       batch);
+        return;
+    }
     if (error == KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER) {
         const bool gap = has_gap(lane, batch);
         meaning = gap && p->transactional ? 0 : RETRIABLE;
@@ -139,6 +156,7 @@ void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
         lane->last_acked = last > lane->last_acked ? last : lane->last_acked;
     }
     if ((meaning & RETRIABLE) && batch->attempts <= setting(p, env, KAFKA_PRODUCER_RETRIES)) {
+        kafka_producer_log(p, env, batch, error, false);
         try_again(p, env, batch);
     } else {
         kafka_producer_finish(p, env, batch, error);

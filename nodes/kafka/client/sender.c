@@ -93,15 +93,6 @@ static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint
     return true;
 }
 
-static uint32_t traits_of(const struct kafka_producer *p, const struct sim_env *env)
-{
-    const int32_t acks = acks_of(p, env);
-    return (acks == 0 ? KAFKA_TRAIT_ACKS_0 : 0u) | (acks == 1 ? KAFKA_TRAIT_ACKS_1 : 0u) |
-           (p->id >= 0 ? KAFKA_TRAIT_IDEMPOTENT : 0u) |
-           (p->transactional ? KAFKA_TRAIT_TRANSACTIONAL : 0u) |
-           (setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) > 1 ? KAFKA_TRAIT_PIPELINED : 0u);
-}
-
 /* One request to a broker with a batch of each partition that it leads; false if there is none. */
 static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
                     uint64_t *next_ns)
@@ -127,7 +118,8 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
         if (batch->attempts++ == 0) {
             kafka_producer_observe(
                 p, env, batch,
-                (struct kafka_observation){.what = KAFKA_SAW_SEND, .traits = traits_of(p, env)});
+                (struct kafka_observation){.what = KAFKA_SAW_SEND,
+                                           .traits = kafka_producer_traits(p, env)});
         }
         batch->request = p->request_number + 1;
         batch->route = *route;
@@ -215,11 +207,12 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
     while (kafka_left(&in) > 0 && !in.bad) {
         const uint32_t partition = (uint32_t)kafka_take32(&in) - p->routes.first;
         const int error = kafka_take32(&in);
-        (void)kafka_take32(&in); /* The leader epoch. */
+        const int32_t leader_epoch = kafka_take32(&in);
         const int64_t offset = kafka_take64(&in);
         struct kafka_pending *batch = carried(p, partition, number);
         if (batch) {
             batch->offset = error ? -1 : offset;
+            batch->route.epoch = error ? batch->route.epoch : leader_epoch;
             kafka_producer_end_attempt(p, env, batch, error);
         }
     }

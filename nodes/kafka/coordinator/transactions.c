@@ -131,7 +131,11 @@ static void abort_if_late(const struct kafka_context *x, struct kafka_txn *t)
         if (kafka_has_bug(x->b->bugs, KAFKA_M44_ABORT_WITHOUT_BUMP)) {
             next.epoch = t->now.epoch;
         }
-        (void)change(x, t, &next, (struct kafka_in){0});
+        if (change(x, t, &next, (struct kafka_in){0})) {
+            sim_log(x->env,
+                    "aborts a transaction that has lasted longer than transaction.timeout.ms=%u",
+                    t->timeout_ms);
+        }
     }
 }
 
