@@ -81,7 +81,7 @@ Test(kafka_brokers, settings_come_from_the_scenario_then_the_file_then_the_versi
         {BROKERS, "unclean.leader.election.enable", 1, {BROKER "server.properties=s.properties"}},
     };
     write_properties(
-        "# a comment \\\nmin.insync.replicas = 2 \r\n\nlog.retention.hours: \\\n  2\n"
+        "\xef\xbb\xbf# a comment \\\rmin.insync.replicas = 2 \r\n\nlog.retention.hours: \\\n  2\n"
         "log.flush.interval.messages=9223372036854775807\nunclean.leader.election.enable TRUE");
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct scenario s;
@@ -125,6 +125,12 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
         {"INVALID_PARTITIONS", {TOPIC "--partitions"}},
         {"INVALID_CONFIG", {TOPIC "--config min.insync.replicas=0"}},
         {"INVALID_RECORD", {TOPIC "--config cleanup.policy=compact"}},
+        {"different numbers of replicas", {TOPIC "--replica-assignment 1:2,3"}},
+        {"expected either", {TOPIC "--replica-assignment 1:2 --partitions 5"}},
+        {"expected either", {TOPIC "--replication-factor 3 --replica-assignment 1:2"}},
+        {"--set nodes[1].config.replica.lag", {BROKER "replica.lag.time.max.ms=1"}},
+        {"exceeds maxSessionTimeout",
+         {"nodes[3]={'kind': 'zookeeper', 'name': 'z', 'config': {'maxSessionTimeout': 10}}"}},
         {"INVALID_TOPIC_EXCEPTION", {TOPIC "--topic a/b"}},
         {"UNKNOWN_TOPIC_OR_PARTITION", {PRODUCER "topic=other"}},
         {"ConfigException", {PRODUCER "transactional.id=x", PRODUCER "acks=1"}},
@@ -141,6 +147,7 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct scenario s;
         cr_assert_eq(load(&s, cases[i].sets), SIM_EINVAL, "%s", cases[i].sets[0]);
+        cr_expect_eq(s.error_count, 1, "%s", cases[i].sets[0]);
         cr_expect(strstr(s.errors->message, cases[i].error), "%s: %s", cases[i].sets[0],
                   s.errors->message);
         scenario_release(&s);
@@ -182,6 +189,7 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
     static const char *const cases[][SETS_MAX] = {
         {"title=a pasted command line creates a topic",
          CONTROLLER "topics=bin/kafka-topics.sh --bootstrap-server b:9092 --create --partitions=2 "
+                    "--config unclean.leader.election.enable=TRUE "
                     "--topic t --replication-factor 3",
          "expect={'acked': '>= 90'}"},
         {"title=leadership returns to the preferred replica by itself",

@@ -2,6 +2,7 @@
 #include "nodes/zookeeper/server.h"
 
 #include "sim/drawing.h"
+#include "sim/plan/configuration.h"
 
 #define NUMBER(setting, value, least, most, text)                                                  \
     {                                                                                              \
@@ -249,8 +250,40 @@ static const struct sim_drawing drawing = {
                                       "NEWLEADER", "UPTODATE", NULL},
     .keep_alive = (const char *const[]){"PING", "SessionPing", NULL}};
 
+static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *objections)
+{
+    const struct sim_value *values = sim_group_node(plan, group)->settings;
+    const int64_t tick_ms = values[ZK_SET_TICK].low;
+    const int64_t min_ms = values[ZK_SET_MIN_SESSION].low;
+    const int64_t max_ms = values[ZK_SET_MAX_SESSION].low;
+    if ((min_ms ? min_ms : 2 * tick_ms) > (max_ms ? max_ms : 20 * tick_ms)) {
+        objections->refuse(objections, min_ms ? "minSessionTimeout" : "maxSessionTimeout",
+                           "IllegalArgumentException: minSessionTimeout exceeds maxSessionTimeout");
+    }
+}
+
+/* The usual keys of a zoo.cfg that have no effect here. */
+static const char *const other_keys[] = {"dataDir",
+                                         "dataLogDir",
+                                         "clientPort",
+                                         "clientPortAddress",
+                                         "secureClientPort",
+                                         "maxClientCnxns",
+                                         "standaloneEnabled",
+                                         "reconfigEnabled",
+                                         "server.*",
+                                         "admin.*",
+                                         "autopurge.*",
+                                         "4lw.*",
+                                         "ssl.*",
+                                         "metricsProvider.*",
+                                         NULL};
+static const struct sim_configuration configuration = {
+    .file_key = "zoo.cfg", .keys = other_keys, .review = review};
+
 const struct sim_node_kind zookeeper_kind = {
     .name = "zookeeper",
+    .configuration = &configuration,
     .summary = "A ZooKeeper server: ZAB, sessions, ephemeral znodes, watches and multi.",
     .state_bytes = sizeof(struct zk_server),
     .event = on_event,

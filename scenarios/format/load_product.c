@@ -17,6 +17,7 @@ struct product { /* The state while one group is loaded or reviewed. */
     uint8_t (*origins)[SIM_SETTINGS_MAX]; /* enum origin, by group and setting. */
     uint32_t group;
     struct sim_plan_node *node;
+    struct json_at nodes;
     struct json_at config;
 };
 
@@ -224,8 +225,8 @@ static struct sim_value standard_of(const struct product *p, uint32_t setting)
 {
     const struct sim_plan *plan = p->l->plan;
     const struct sim_configuration *own = p->node->kind->configuration;
-    const bool inherits =
-        own->version && strcmp(p->node->kind->settings[setting].name, own->version) == 0;
+    const bool inherits = own->version && own->version &&
+                          strcmp(p->node->kind->settings[setting].name, own->version) == 0;
     for (uint32_t g = 0; inherits && g < plan->group_count; g++) {
         const struct sim_plan_node *other = sim_group_node(plan, g);
         if (sim_group_names(plan, p->group, g) && other->kind->configuration != own &&
@@ -253,10 +254,10 @@ static void fill_defaults(struct product *p)
 static void for_each_group(struct product *p, const struct json_at *root,
                            void (*pass)(struct product *))
 {
-    const struct json_at nodes = json_member(root, "nodes");
+    p->nodes = json_member(root, "nodes");
     p->group = 0;
-    for (const cJSON *json = nodes.json->child; json; json = json->next, p->group++) {
-        const struct json_at at = json_element(&nodes, json, p->group);
+    for (const cJSON *json = p->nodes.json->child; json; json = json->next, p->group++) {
+        const struct json_at at = json_element(&p->nodes, json, p->group);
         p->config = json_member(&at, "config");
         p->node = sim_group_node(p->l->plan, p->group);
         if (p->node->kind && p->node->kind->configuration) {
@@ -287,10 +288,33 @@ void load_products(struct load *l, const struct json_at *root)
 
 /* ---- What the product refuses -------------------------------------------------------------- */
 
+/* The group whose "config" gives the setting: this one, or one that shares its configuration. */
+static struct json_at giver_of(const struct product *p, const char *setting)
+{
+    uint32_t giver = p->group;
+    uint32_t g = 0;
+    for (const cJSON *json = p->nodes.json->child; json; json = json->next, g++) {
+        if (cJSON_HasObjectItem(cJSON_GetObjectItem(json, "config"), setting) &&
+            !cJSON_HasObjectItem(p->config.json, setting) &&
+            shared_setting(p->l->plan, p->group, g, setting) != SIM_NOBODY) {
+            giver = g;
+        }
+    }
+    return json_element(&p->nodes, cJSON_GetArrayItem(p->nodes.json, (int)giver), giver);
+}
+
+/* Groups that share a configuration have the same objections; each is reported once. */
 static void refuse(struct sim_review *review, const char *setting, const char *message)
 {
     const struct product *p = (const struct product *)review;
-    const struct json_at at = json_member(&p->config, setting);
+    const struct json_at group = giver_of(p, setting);
+    const struct json_at config = json_member(&group, "config");
+    const struct json_at at = json_member(&config, setting);
+    for (size_t i = 0; i < p->l->scenario->error_count; i++) {
+        if (strstr(p->l->scenario->errors[i].message, message)) {
+            return;
+        }
+    }
     load_error(p->l, &at, "%s", message);
 }
 

@@ -27,8 +27,9 @@ struct sim_configuration {
     /* All keys of the product, NULL-terminated. A final '*' stands for any ending. Only with
      * `file_key`. */
     const char *const *keys;
-    const char *version; /* A setting that a group inherits from the groups that it names. */
-    /* The default of a setting, which may depend on the node's other settings. */
+    const char
+        *version; /* A setting that a group inherits from the groups that it names, or NULL. */
+    /* The default of a setting, which may depend on the node's other settings; may be NULL. */
     struct sim_value (*standard)(const struct sim_plan_node *node, uint32_t setting);
     void (*review)(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
 };

@@ -73,6 +73,13 @@ static void review_order(const struct cluster *c, const struct kafka_topic_order
         kafka_refuse(review, "topics",
                      "INVALID_REPLICA_ASSIGNMENT: %.100s names broker %d; the ids are 1 to %u",
                      name, 64 - __builtin_clzll(order->assigned), c->broker_count);
+    } else if (order->uneven && !order->alters &&
+               kafka_value(c->controller, "imported.broker.ids") < 0) {
+        /* A running cluster, and so an imported one, can get there by reassignments. */
+        kafka_refuse(review, "topics",
+                     "INVALID_REPLICA_ASSIGNMENT: the partitions of %.100s have different numbers "
+                     "of replicas",
+                     name);
     } else if (!find_creation(c, name, &first)) {
         kafka_refuse(review, "topics",
                      "UNKNOWN_TOPIC_OR_PARTITION: %.100s is altered, but never created", name);

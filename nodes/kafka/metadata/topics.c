@@ -15,6 +15,16 @@ static bool is(struct word word, const char *text)
     return strlen(text) == word.length && strncmp(word.at, text, word.length) == 0;
 }
 
+/* The same, ignoring case; `text` has only lower-case letters. */
+static bool spells(struct word word, const char *text)
+{
+    size_t i = 0;
+    while (i < word.length && (word.at[i] | 0x20) == text[i]) {
+        i++;
+    }
+    return i == word.length && !text[i];
+}
+
 /* Cut off the part before the first `separator`, and return it. */
 static struct word split(struct word *word, char separator)
 {
@@ -76,6 +86,7 @@ static void read_assignment(struct kafka_topic_reader *reader, struct word value
                             struct kafka_topic_order *order)
 {
     const char *at = order->assignment = value.at;
+    uint32_t replicas = 0;
     order->topic.partitions = 0;
     do {
         struct kafka_assignment assignment;
@@ -86,6 +97,8 @@ static void read_assignment(struct kafka_topic_reader *reader, struct word value
                  value);
             return;
         }
+        order->uneven = order->uneven || (replicas && replicas != assignment.count);
+        replicas = assignment.count;
         order->assigned |= assignment.set;
         order->topic.partitions++;
     } while (at < value.at + value.length);
@@ -117,7 +130,7 @@ static int64_t value_of(const struct config *config, struct word value)
     if (is(value, "compact,delete") || is(value, "delete,compact")) {
         value = (struct word){"delete", 6}; /* Nothing is compacted here. */
     }
-    return is(value, config->words[0]) ? 0 : is(value, config->words[1]) ? 1 : INT64_MIN;
+    return spells(value, config->words[0]) ? 0 : spells(value, config->words[1]) ? 1 : INT64_MIN;
 }
 
 /* "min.insync.replicas=2" */
@@ -177,12 +190,18 @@ static bool names_topic(struct word option)
 static void read_option(struct kafka_topic_reader *reader, struct word option, struct word value,
                         struct kafka_topic_order *order)
 {
-    if (names_topic(option)) {
+    const bool counts = is(option, "--partitions") || is(option, "--replication-factor");
+    const bool counted = order->topic.partitions || order->replication_factor;
+    if (counts ? order->assignment != NULL : counted && is(option, "--replica-assignment")) {
+        fail(reader,
+             "expected either --replica-assignment, or --partitions and --replication-factor",
+             option);
+    } else if (names_topic(option)) {
         read_name(reader, value, order);
     } else if (is(option, "--partitions")) {
-        const uint32_t count = read_count(reader, value, KAFKA_PARTITIONS_MAX,
-                                          "INVALID_PARTITIONS: expected 1 to 30000 partitions");
-        order->topic.partitions = order->assignment ? order->topic.partitions : count;
+        order->topic.partitions = read_count(reader, value, KAFKA_PARTITIONS_MAX,
+                                             "INVALID_PARTITIONS: expected 1 to 30000 partitions");
+
     } else if (is(option, "--replication-factor")) {
         order->replication_factor =
             read_count(reader, value, KAFKA_REPLICAS_MAX,

@@ -16,6 +16,7 @@ struct kafka_topic_order {
     uint32_t replication_factor; /* 0: not given. */
     const char *assignment;      /* For kafka_assignment_next(); in the text. NULL: not given. */
     kafka_set assigned;          /* All brokers that it names. */
+    bool uneven;                 /* Its partitions have different numbers of replicas. */
     bool alters;                 /* The topic must exist. */
 };
 
