@@ -25,6 +25,7 @@ foreach folder : [
   'payments',
   'orders',
   'commerce',
+  'event_sourcing',
   'process',
 ]
   subdir(folder)

@@ -90,7 +90,8 @@ static struct kafka_record_batch hand_out(struct kafka_consumer *c, struct sim_e
         .count = batch->count - index < most ? batch->count - index : most,
         .value_bytes = batch->value_bytes,
         .values = batch->values + 8 * (size_t)index,
-        .poll = c->poll_count};
+        .poll = c->poll_count,
+        .created_ns = batch->created_ns};
     const uint32_t traits =
         (position->continues ? KAFKA_TRAIT_CONTINUES : 0u) |
         (consumer_setting(c, env, KAFKA_CONSUMER_ISOLATION) ? KAFKA_TRAIT_READ_COMMITTED : 0u);

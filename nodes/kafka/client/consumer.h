@@ -81,6 +81,7 @@ struct kafka_record_batch {
     uint32_t value_bytes;  /* The size of each record. */
     const uint8_t *values; /* Words of 8 bytes, borrowed until the next call. */
     uint64_t poll;         /* The number of the poll that returned it. */
+    uint64_t created_ns;   /* The producer's timestamp of the batch. */
 };
 
 enum kafka_member_state {
