@@ -78,10 +78,12 @@ Test(kafka_zookeeper, restores_preferred_leaders_only_above_the_imbalance_thresh
         SETS(IMBALANCED, "nodes[1].config.leader.imbalance.per.broker.percentage=100"));
 }
 
-Test(kafka_zookeeper, refuses_a_migration_that_cannot_work)
+Test(kafka_zookeeper, refuses_settings_that_cannot_work)
 {
     static const char *const cases[][2] = {
         {FAILOVER, "nodes[1].config.zookeeper.metadata.migration.enable=true"},
+        {FAILOVER, "nodes[0].config.maxSessionTimeout=10"},
+        {FAILOVER, "nodes[0].config.minSessionTimeout=50000"},
         {FAILOVER, "nodes[1].config.process.roles=broker"},
         {FOLDER "migration_to_kraft.json", "nodes[1].config.zookeeper.connect=controller"},
         {FOLDER "migration_to_kraft.json", "nodes[1].config.kafka.version=zk-2.8"},

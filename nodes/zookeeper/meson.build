@@ -11,6 +11,7 @@ nodes_sources += files(
   'requests.c',
   'server.c',
   'sessions.c',
+  'settings.c',
   'tree.c',
   'watches.c',
   'wire.c',

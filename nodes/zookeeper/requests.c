@@ -148,15 +148,6 @@ static void enqueue(struct zk_server *s, struct sim_env *env, struct zk_endpoint
 
 /* ---- Connections --------------------------------------------------------------------------- */
 
-static uint32_t negotiate_timeout_ms(const struct sim_env *env, uint32_t wanted_ms)
-{
-    int64_t min_ms = sim_setting(env, ZK_SET_MIN_SESSION);
-    int64_t max_ms = sim_setting(env, ZK_SET_MAX_SESSION);
-    min_ms = min_ms > 0 ? min_ms : 2 * sim_setting(env, ZK_SET_TICK);
-    max_ms = max_ms > 0 ? max_ms : 20 * sim_setting(env, ZK_SET_TICK);
-    return (uint32_t)(wanted_ms < min_ms ? min_ms : wanted_ms > max_ms ? max_ms : wanted_ms);
-}
-
 static void accept_client(struct zk_server *s, struct sim_env *env, struct zk_packet *packet)
 {
     uint32_t place = 0;
@@ -170,7 +161,7 @@ static void accept_client(struct zk_server *s, struct sim_env *env, struct zk_pa
     s->endpoints[place] = (struct zk_endpoint){.connection = zk_accept(env, packet)};
     uint8_t timeout[4];
     const uint64_t session = zk_take64(&packet->body);
-    sim_put32(timeout, negotiate_timeout_ms(env, zk_take32(&packet->body)));
+    sim_put32(timeout, zk_negotiate_timeout_ms(env, zk_take32(&packet->body)));
     zk_submit(s, env, ZK_REQUEST,
               &(struct zk_txn){
                   ZK_TXN_OPEN_SESSION, session, packet->connection, {timeout, sizeof timeout}});

@@ -2,43 +2,6 @@
 #include "nodes/zookeeper/server.h"
 
 #include "sim/drawing.h"
-#include "sim/plan/configuration.h"
-
-#define NUMBER(setting, value, least, most, text)                                                  \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_COUNT, .standard = {value, value}, .minimum = least,  \
-        .maximum = most, .summary = text                                                           \
-    }
-
-static const char *const read_modes[] = {"local", "sync", "log", NULL};
-
-static const struct sim_setting settings[ZK_SETTINGS] = {
-    [ZK_SET_TICK] =
-        NUMBER("tickTime", 2000, 1, 3600000, "The unit of ZooKeeper's timeouts, in milliseconds."),
-    [ZK_SET_INIT_LIMIT] =
-        NUMBER("initLimit", 10, 1, 100000, "Ticks that followers have to connect and synchronize."),
-    [ZK_SET_SYNC_LIMIT] =
-        NUMBER("syncLimit", 5, 1, 100000,
-               "Ticks of silence after which a leader and a follower disconnect."),
-    [ZK_SET_MIN_SESSION] = NUMBER("minSessionTimeout", 0, 0, INT32_MAX,
-                                  "The shortest session timeout, in milliseconds; 0: 2 ticks."),
-    [ZK_SET_MAX_SESSION] = NUMBER("maxSessionTimeout", 0, 0, INT32_MAX,
-                                  "The longest session timeout, in milliseconds; 0: 20 ticks."),
-    [ZK_SET_SNAP_COUNT] =
-        NUMBER("snapCount", 100000, 2, INT32_MAX, "Transactions between two snapshots."),
-    [ZK_SET_COMMIT_LOG] =
-        NUMBER("commitLogCount", 500, 1, INT32_MAX,
-               "A follower that lacks more committed transactions gets a snapshot."),
-    [ZK_SET_MAX_NOTIFICATION] =
-        NUMBER("fastleader.maxNotificationInterval", 60000, 1, INT32_MAX,
-               "A server repeats its vote at intervals that double up to so many milliseconds."),
-    [ZK_SET_READ_MODE] = {.name = "read_mode",
-                          .type = SIM_SETTING_CHOICE,
-                          .maximum = ZK_READ_LOG,
-                          .choices = read_modes,
-                          .summary = "How a scenario's clients read: from their server, from their "
-                                     "server after sync(), or through the log."},
-};
 
 static const struct sim_planted_bug bugs[ZK_BUGS] = {
     [ZK_R48_DIFF_FOR_TRUNC] = {"R48_diff_instead_of_trunc",
@@ -250,45 +213,14 @@ static const struct sim_drawing drawing = {
                                       "NEWLEADER", "UPTODATE", NULL},
     .keep_alive = (const char *const[]){"PING", "SessionPing", NULL}};
 
-static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *objections)
-{
-    const struct sim_value *values = sim_group_node(plan, group)->settings;
-    const int64_t tick_ms = values[ZK_SET_TICK].low;
-    const int64_t min_ms = values[ZK_SET_MIN_SESSION].low;
-    const int64_t max_ms = values[ZK_SET_MAX_SESSION].low;
-    if ((min_ms ? min_ms : 2 * tick_ms) > (max_ms ? max_ms : 20 * tick_ms)) {
-        objections->refuse(objections, min_ms ? "minSessionTimeout" : "maxSessionTimeout",
-                           "IllegalArgumentException: minSessionTimeout exceeds maxSessionTimeout");
-    }
-}
-
-/* The usual keys of a zoo.cfg that have no effect here. */
-static const char *const other_keys[] = {"dataDir",
-                                         "dataLogDir",
-                                         "clientPort",
-                                         "clientPortAddress",
-                                         "secureClientPort",
-                                         "maxClientCnxns",
-                                         "standaloneEnabled",
-                                         "reconfigEnabled",
-                                         "server.*",
-                                         "admin.*",
-                                         "autopurge.*",
-                                         "4lw.*",
-                                         "ssl.*",
-                                         "metricsProvider.*",
-                                         NULL};
-static const struct sim_configuration configuration = {
-    .file_key = "zoo.cfg", .keys = other_keys, .review = review};
-
 const struct sim_node_kind zookeeper_kind = {
     .name = "zookeeper",
-    .configuration = &configuration,
     .summary = "A ZooKeeper server: ZAB, sessions, ephemeral znodes, watches and multi.",
     .state_bytes = sizeof(struct zk_server),
     .event = on_event,
     .timer_names = timer_names,
-    .settings = settings,
+    .settings = zk_settings,
+    .configuration = &zk_configuration,
     .setting_count = ZK_SETTINGS,
     .facts = facts,
     .fact_count = FACTS,

@@ -165,6 +165,15 @@ static inline bool zk_is_majority(const struct zk_server *s, uint32_t count)
     return count > s->size / 2;
 }
 
+/* ---- settings.c ---------------------------------------------------------------------------- */
+
+struct sim_plan_node;
+extern const struct sim_setting zk_settings[ZK_SETTINGS];
+extern const struct sim_configuration zk_configuration;
+/* The range of session timeouts that a server will grant, in milliseconds. */
+struct sim_value zk_planned_session_limits(const struct sim_plan_node *node);
+uint32_t zk_negotiate_timeout_ms(const struct sim_env *env, uint32_t wanted_ms);
+
 /* ---- server.c ------------------------------------------------------------------------------ */
 
 /* Has the time for a peer in this step passed: initLimit, or syncLimit during broadcast? */

@@ -178,9 +178,10 @@ static void review_migration(const struct sim_plan *plan, const struct sim_plan_
                        "ConfigException: a migration needs zookeeper.connect on brokers and "
                        "controllers, and controller.quorum.bootstrap.servers on brokers");
     } else if (ensemble >= 0 && lacks_quorum && node->settings[KAFKA_SET_ROLES].low >= 0) {
-        review->refuse(review, "process.roles",
-                       "ConfigException: process.roles selects KRaft mode, which needs "
-                       "controller.quorum.bootstrap.servers");
+        review->refuse(
+            review, "process.roles",
+            "ConfigException: process.roles selects KRaft mode and zookeeper.connect ZooKeeper "
+            "mode; remove one, or add controller.quorum.bootstrap.servers for a migration");
     } else if (ensemble >= 0 && quorum >= 0 &&
                kafka_value(sim_group_node(plan, (uint32_t)quorum), "zookeeper.connect") !=
                    ensemble) {
@@ -190,6 +191,27 @@ static void review_migration(const struct sim_plan *plan, const struct sim_plan_
     } else if (ensemble >= 0 && quorum >= 0 && kafka_release(version_of(node)) < 304) {
         review->refuse(review, "kafka.version",
                        "UNSUPPORTED_VERSION: the migration to KRaft needs Kafka 3.4");
+    }
+}
+
+static void review_session(const struct sim_plan *plan, const struct sim_plan_node *node,
+                           struct sim_review *review)
+{
+    const int64_t group = node->settings[KAFKA_SET_ZK_CONNECT].low;
+    const int64_t wanted_ms = node->settings[KAFKA_SET_ZK_SESSION].low;
+    if (group < 0 || sim_group_node(plan, (uint32_t)group)->kind != &zookeeper_kind) {
+        return;
+    }
+    const struct sim_value limits =
+        zk_planned_session_limits(sim_group_node(plan, (uint32_t)group));
+    if (wanted_ms < limits.low || wanted_ms > limits.high) {
+        char message[160];
+        (void)snprintf(
+            message, sizeof message,
+            "ZooKeeper grants a session of %d ms instead, because of its %sSessionTimeout",
+            (int)(wanted_ms < limits.low ? limits.low : limits.high),
+            wanted_ms < limits.low ? "min" : "max");
+        review->warn(review, "zookeeper.session.timeout.ms", message);
     }
 }
 
@@ -221,6 +243,7 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     review_features(node, review);
     review_control_plane(plan, group, review);
     review_migration(plan, node, review);
+    review_session(plan, node, review);
     kafka_review_topics(plan, group, review);
     if (kafka_value(node, "replica.fetch.wait.max.ms") >
         kafka_value(node, "replica.lag.time.max.ms")) {
