@@ -26,6 +26,7 @@ foreach folder : [
   'orders',
   'commerce',
   'event_sourcing',
+  'incidents',
   'process',
 ]
   subdir(folder)
