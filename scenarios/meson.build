@@ -126,6 +126,9 @@ scenarios_sources += files(
   'capture/template.c',
 )
 
+# The lessons in reading order.
+scenarios_sources += files('course/course.c', 'course/steps.c')
+
 # A fix judged.
 scenarios_sources += files(
   'confirm/before.c',

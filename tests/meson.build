@@ -98,6 +98,7 @@ if not get_option('core_only')
     'bounds': [declare_dependency(include_directories: root_inc)],
     'lab': [scenarios_dep],
     'ladder': [declare_dependency(include_directories: root_inc)],
+    'course': [declare_dependency(include_directories: root_inc)],
     'ordering': [scenarios_dep],
     'merge': [declare_dependency(include_directories: root_inc)],
     'cli_page': [declare_dependency(include_directories: root_inc)],

@@ -199,6 +199,18 @@ const struct command commands[] = {
      "Example:\n"
      "  fallacy page --out playground.html\n",
      command_page},
+    {"course", "[LESSON] [--run] [--teacher]",
+     "Lists the lessons of the course, or shows one and says what comes next.",
+     "  LESSON            its number\n"
+     "  --run             runs the steps and checks their claims; of one lesson, shows the "
+     "answers\n"
+     "  --teacher         adds goals, usual wrong answers, statements to discuss, and solutions\n"
+     "\n"
+     "With --run the exit code is 1 if a claim is false or a task does not need its solution.\n"
+     "\n"
+     "Example:\n"
+     "  fallacy course 1\n",
+     command_course},
     {"export",
      "FILE.db --format edn|elle|shiviz|perfetto|csv|pcap --out FILE [--model MODEL] [--key K] "
      "[--view NAME] [--from TIME] [--to TIME]",

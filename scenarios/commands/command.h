@@ -42,6 +42,7 @@ int command_explain(int argc, char **argv);
 int command_export(int argc, char **argv);
 int command_report(int argc, char **argv);
 int command_page(int argc, char **argv);
+int command_course(int argc, char **argv);
 int command_show(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_kafka(int argc, char **argv);

@@ -1,8 +1,10 @@
 /* `fallacy page`: the playground, with all scenarios of a folder. */
 #include <dirent.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "scenarios/commands/options.h"
+#include "scenarios/course/course.h"
 #include "scenarios/page/embed.h"
 
 /* A trace takes about six bytes for an event. Longer native runs are left to `fallacy report`. */
@@ -14,6 +16,7 @@ struct playground {
     struct page_session session;
     const char *folder;
     const char *prefix; /* Replaces `folder` in the page, which shows no path of this machine. */
+    cJSON *course;      /* NULL if the folder has none. */
     uint32_t count;
 };
 
@@ -27,6 +30,39 @@ static bool add_native(struct playground *p, cJSON *entry, struct scenario *scen
     return done;
 }
 
+/* If the scenario is part of the course, add its lesson and its place in the reading order. */
+static void add_lesson(const struct playground *p, cJSON *entry, const char *path)
+{
+    int number = 0;
+    int order = 0;
+    for (const cJSON *lesson = course_first(p->course, "lessons"); lesson; lesson = lesson->next) {
+        number++;
+        for (const cJSON *name = course_first(lesson, "scenarios"); name; name = name->next) {
+            char text[COURSE_PATH_MAX];
+            order++;
+            if (strcmp(course_path(p->folder, name, text), path) == 0) {
+                (void)snprintf(text, sizeof text, "%d. %s", number,
+                               course_text(course_member(lesson, "title")));
+                cJSON *place = cJSON_AddObjectToObject(entry, "course");
+                cJSON_AddStringToObject(place, "lesson", text);
+                cJSON_AddNumberToObject(place, "order", order);
+                return;
+            }
+        }
+    }
+}
+
+static bool load_course(struct playground *p)
+{
+    char path[COURSE_PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s/" COURSE_FILE, p->folder);
+    if (access(path, F_OK) != 0) {
+        return true;
+    }
+    p->course = course_load(p->folder);
+    return p->course != NULL;
+}
+
 static bool add_scenario(struct playground *p, const char *path)
 {
     struct scenario scenario;
@@ -37,6 +73,7 @@ static bool add_scenario(struct playground *p, const char *path)
         cJSON *entry = page_embed_entry(&p->html);
         cJSON_AddStringToObject(entry, "file", file);
         cJSON_AddStringToObject(entry, "text", scenario.text);
+        add_lesson(p, entry, path);
         done = page_embed_live(&p->html, entry, &scenario) || add_native(p, entry, &scenario);
         p->count++;
     } else {
@@ -58,7 +95,7 @@ static bool add_folder(struct playground *p, const char *folder, uint32_t depth)
         const char *dot = strrchr(name, '.');
         char *path;
         if (done && name[0] != '.' && strcmp(name, "schema.json") != 0 &&
-            asprintf(&path, "%s/%s", folder, name) >= 0) {
+            strcmp(name, COURSE_FILE) != 0 && asprintf(&path, "%s/%s", folder, name) >= 0) {
             done = dot && strcmp(dot, ".json") == 0 ? add_scenario(p, path)
                                                     : add_folder(p, path, depth + 1);
             free(path);
@@ -89,10 +126,12 @@ int command_page(int argc, char **argv)
         p.folder = catalogue ? catalogue : "scenarios";
         p.prefix = "scenarios/";
     }
-    const bool complete = page_html_open(&p.html, out) && add_folder(&p, p.folder, 0);
+    const bool complete =
+        page_html_open(&p.html, out) && load_course(&p) && add_folder(&p, p.folder, 0);
     if (complete && p.count == 0) {
         fprintf(stderr, "fallacy page: there are no scenarios in %s\n", p.folder);
     }
+    cJSON_Delete(p.course);
     free(catalogue);
     return page_embed_finish(&p.html, out, complete && p.count > 0);
 }

@@ -21,6 +21,8 @@ export interface CatalogueEntry {
   why: string;
   text: string;
   hasSteps: boolean;
+  /** Its lesson in the course, such as "5. Two primaries", and its place in the reading order. */
+  course?: { lesson: string; order: number };
   /** "trace": only its recorded run can be opened. "none": it needs the command line. */
   source: 'simulator' | 'trace' | 'none';
 }

@@ -14,6 +14,7 @@ const FIRST_FOLDERS = ['incidents', 'fallacies', 'raft', 'kafka'];
 const FILE_BYTES_MAX = 1 << 20;
 
 const folderOf = (entry: CatalogueEntry) => spaced(entry.folder);
+const orderOf = (entry: CatalogueEntry) => entry.course?.order ?? Number.MAX_SAFE_INTEGER;
 
 function folders(entries: CatalogueEntry[]) {
   const rank = ([entry]: CatalogueEntry[]) =>
@@ -64,6 +65,7 @@ function Entry({ entry, lesson }: { entry: CatalogueEntry; lesson?: boolean }) {
       onClick={() => scrollTo(0, 0)}
     >
       {entry.title}
+      {lesson && entry.course && <small>Lesson {clean(entry.course.lesson)}</small>}
       {!lesson && <small>{shorten(entry.why, 130)}</small>}
     </a>
   );
@@ -83,7 +85,7 @@ export function Catalogue() {
   const found = engine.catalogue.filter(({ name, title, why }) =>
     matches(`${name} ${title} ${why}`),
   );
-  const lessons = found.filter((entry) => entry.hasSteps);
+  const lessons = found.filter((entry) => entry.hasSteps).sort((a, b) => orderOf(a) - orderOf(b));
   return (
     <div class="catalogue">
       <h1>See a distributed system fail, find out why, and change one thing.</h1>

@@ -1,0 +1,179 @@
+/* The steps of a lesson on the terminal. A step runs exactly the command that it prints. */
+#include <stdlib.h>
+
+#include "scenarios/commands/command.h"
+#include "scenarios/commands/outcome.h"
+#include "scenarios/commands/printer.h"
+#include "scenarios/commands/runner.h"
+#include "scenarios/commands/shell_word.h"
+#include "scenarios/course/course.h"
+
+#define SETS_MAX 32
+#define INDENT "           "
+
+/* A scenario with the changes and the expectation of a step. */
+struct variant {
+    const char *file;
+    char texts[SETS_MAX][SHELL_WORD_MAX];
+    const char *sets[SETS_MAX];
+    size_t count;
+    bool incomplete;
+};
+
+static void add_set(struct variant *v, const cJSON *member)
+{
+    char *value = cJSON_PrintUnformatted(member);
+    if (value && v->count < SETS_MAX &&
+        snprintf(v->texts[v->count], SHELL_WORD_MAX, "%s=%s", member->string, value) <
+            SHELL_WORD_MAX) {
+        v->sets[v->count] = v->texts[v->count];
+        v->count++;
+    } else {
+        v->incomplete = true;
+    }
+    cJSON_free(value);
+}
+
+/* `changes` is "set" or "solution". */
+static void make_variant(struct variant *v, const char *file, const cJSON *step,
+                         const char *changes)
+{
+    *v = (struct variant){.file = file};
+    for (const cJSON *change = course_first(step, changes); change; change = change->next) {
+        add_set(v, change);
+    }
+    if (course_member(step, "expect")) {
+        add_set(v, course_member(step, "expect"));
+    }
+}
+
+static void print_command(const struct variant *v)
+{
+    char line[8192];
+    printf(INDENT "$ %s\n", shell_line(line, sizeof line, (const char *[]){"run", v->file, NULL},
+                                       v->sets, v->count));
+}
+
+/* The checks that the step names, and any other that fails. */
+static void print_verdicts(const struct sim_world *world)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
+        if (c->expected != SIM_EXPECT_NOTHING || !outcome_check_met(c->expected, state->verdict)) {
+            printf(INDENT "%-9s %s%s%s\n", sim_verdict_name(state->verdict),
+                   sim_check_name(plan, c->group, c->check).text, state->detail[0] ? ": " : "",
+                   state->detail);
+        }
+    }
+}
+
+/* Is there an outcome, and is it the wanted one? */
+static bool ends_as(const struct variant *v, bool met, bool print)
+{
+    struct scenario scenario;
+    struct runner runner = {0};
+    struct sim_world *world;
+    uint64_t wall_ns;
+    bool right = false;
+    if (scenario_load(&scenario, v->file, v->sets, v->count) != SIM_OK) {
+        scenario_print_errors(&scenario, stderr);
+    } else if (v->incomplete) {
+        fprintf(stderr, "%s: a step has too many changes, or too long ones\n", v->file);
+    } else if (!runner_init(&runner, &scenario.plan) ||
+               runner_run(&runner, &scenario.plan, scenario.plan.seed, NULL, &world, &wall_ns) !=
+                   RUNNER_DONE) {
+        fprintf(stderr, "%s: %s\n", v->file, runner.problem);
+    } else {
+        right = outcome_met(world) == met;
+        if (!right) {
+            printf(INDENT COLOUR_RED "UNMET" COLOUR_OFF ": this command should %s\n",
+                   met ? "pass" : "fail");
+            print_command(v);
+        }
+        if (print || !right) {
+            print_verdicts(world);
+        }
+    }
+    runner_release(&runner);
+    scenario_release(&scenario);
+    return right;
+}
+
+static void print_question(const cJSON *step, const struct variant *v)
+{
+    static const char *const kinds[] = {"predict", "run", "see", "change", "task"};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        if (course_member(step, kinds[i])) {
+            printf("  " COLOUR_BOLD "%-9s" COLOUR_OFF "%s\n", kinds[i],
+                   course_text(course_member(step, kinds[i])));
+        }
+    }
+    int number = 0;
+    for (const cJSON *choice = course_first(step, "choices"); choice; choice = choice->next) {
+        printf(INDENT "%d) %s\n", ++number, course_text(choice));
+    }
+    if (course_member(step, "task")) {
+        printf(INDENT "Add --set PATH=VALUE to the command until it passes. You may change:\n");
+    }
+    for (const cJSON *knob = course_first(step, "knobs"); knob; knob = knob->next) {
+        char *values = cJSON_PrintUnformatted(knob);
+        printf(INDENT "  %s to one of %s\n", knob->string, values ? values : "");
+        cJSON_free(values);
+    }
+    if (course_member(step, "faults")) {
+        printf(INDENT "  faults, by adding up to %d\n", course_member(step, "faults")->valueint);
+    }
+    if (course_member(step, "see")) {
+        printf(INDENT "The page shows this at %s.\n", course_text(course_member(step, "at")));
+    } else if (!course_member(step, "predict")) { /* Its expectation would reveal the answer. */
+        print_command(v);
+    }
+}
+
+static bool do_step(const char *file, const cJSON *step, const struct course_mode *mode)
+{
+    const bool is_task = course_member(step, "task") != NULL;
+    const bool reveal = mode->teacher || (mode->print && mode->run && !is_task);
+    struct variant v;
+    make_variant(&v, file, step, "set");
+    if (mode->print) {
+        print_question(step, &v);
+    }
+    bool right = !mode->run || !course_member(step, "expect") || ends_as(&v, !is_task, mode->print);
+    if (is_task) {
+        make_variant(&v, file, step, "solution");
+        if (reveal) {
+            printf(INDENT "Solution:\n");
+            print_command(&v);
+        }
+        right &= !mode->run || ends_as(&v, true, reveal);
+    }
+    if (reveal && course_member(step, "correct")) {
+        printf(INDENT "Answer %d is correct.\n", course_member(step, "correct")->valueint);
+    }
+    if (reveal && course_member(step, "because")) {
+        printf(INDENT "%s\n", course_text(course_member(step, "because")));
+    }
+    return right;
+}
+
+int course_steps(const char *file, const struct course_mode *mode)
+{
+    struct scenario scenario;
+    if (scenario_load(&scenario, file, NULL, 0) != SIM_OK) {
+        scenario_print_errors(&scenario, stderr);
+        scenario_release(&scenario);
+        return EXIT_INPUT;
+    }
+    if (mode->print) {
+        printf("\n%s\n", file);
+    }
+    bool right = true;
+    for (const cJSON *step = course_first(scenario.tree, "steps"); step; step = step->next) {
+        right &= do_step(file, step, mode);
+    }
+    scenario_release(&scenario);
+    return right ? EXIT_MET : EXIT_UNMET;
+}
