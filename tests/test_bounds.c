@@ -91,3 +91,8 @@ Test(bounds, shrinking_keeps_the_cause_of_an_outage)
                    "--set 'expect.write_outage_max=<= 500ms' --budget 1000000 --out $D/min.json");
     shell("grep -q 'faults\\|fates' $D/min.json && ! grep -q 100% $D/min.json");
 }
+
+Test(bounds, the_story_says_why_a_deposed_leader_steps_down)
+{
+    EXPECT_EXIT(0, "run" FILE_, "n4 steps down: another server has a newer term");
+}

@@ -13,7 +13,6 @@ static const char *node_name(const struct story *story, uint32_t node)
     return node < story->plan->node_count ? story->plan->nodes[node].name : "nobody";
 }
 
-/* A node publishes its role before its term, so `terms` still has the term in which it led. */
 static const char *step_down_reason(const struct story *story, uint32_t node)
 {
     const struct sim_plan_group *group = &story->plan->groups[story->plan->nodes[node].group];
@@ -21,7 +20,7 @@ static const char *step_down_reason(const struct story *story, uint32_t node)
         return ": it does not reach a majority";
     }
     for (uint32_t i = 0; i < group->node_count; i++) {
-        if (story->terms[group->first_node + i] > story->terms[node]) {
+        if (story->terms[group->first_node + i] > story->led_terms[node]) {
             return ": another server has a newer term";
         }
     }
@@ -39,6 +38,7 @@ static bool tell_fact(struct story *story, const struct sim_record *r, char *wor
     const struct sim_fact *fact = &node->kind->facts[r->detail];
     if (r->detail == 0 && fact->values && strcmp(fact->values[r->a], "leader") == 0) {
         story->leader = r->node;
+        story->led_terms[r->node] = story->terms[r->node];
         (void)snprintf(words, size, "%s becomes leader", node->name);
         return true;
     }

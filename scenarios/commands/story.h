@@ -26,9 +26,10 @@ struct story {
     struct story_line lines[STORY_LINES_MAX];
     size_t line_count;
     size_t left_out;
-    uint64_t terms[SIM_NODES_MAX]; /* The last that each node published. */
-    uint32_t leader;               /* The latest leader. */
-    uint64_t settle_ns;            /* When a quorum was healed; 0: not yet. */
+    uint64_t terms[SIM_NODES_MAX];     /* The last that each node published. */
+    uint64_t led_terms[SIM_NODES_MAX]; /* The last in which it led. */
+    uint32_t leader;                   /* The latest leader. */
+    uint64_t settle_ns;                /* When a quorum was healed; 0: not yet. */
     uint64_t cut_ns; /* When a partition began whose effect on majorities is not described yet; else
                       * SIM_NEVER. */
 };

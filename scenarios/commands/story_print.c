@@ -40,10 +40,15 @@ static void print_verdict(const struct sim_plan *plan, const struct sim_plan_che
 {
     char when[32];
     const bool met = outcome_check_met(c->expected, state->verdict);
+    if (met && sim_check_is_bound(c->check)) {
+        fprintf(stream, "  %sholds%s        %-*s  %s\n", COLOUR_GREEN, COLOUR_OFF, width,
+                sim_check_name(plan, c->group, c->check).text, state->detail);
+        return;
+    }
     /* How often it was tested: a check that was never tested has proved nothing. */
-    char tested[32] = "never tested";
+    char tested[40] = "never tested";
     if (state->exercised > 0) {
-        (void)snprintf(tested, sizeof tested, "%" PRIu64 " time%s", state->exercised,
+        (void)snprintf(tested, sizeof tested, "tested %" PRIu64 " time%s", state->exercised,
                        state->exercised == 1 ? "" : "s");
     }
     const bool remark = !met || c->expected != SIM_EXPECT_NOTHING;
