@@ -12,7 +12,7 @@ static void make_page(void)
     make_folder();
     setenv("FALLACY_PAGE", folder, 1);
     shell("cd $D && echo '<body><!--fallacy:data--></body>' >page.html && echo ' echo ' >kinds.txt "
-          "&& echo module >simulator.wasm");
+          "&& echo module >simulator.wasm.zlib");
 }
 
 TestSuite(cli_page, .init = make_page, .fini = remove_folder);

@@ -90,19 +90,26 @@ bool page_html_can_run(const struct page_html *html, const struct sim_plan *plan
     return true;
 }
 
-/* RFC 4648, 4. */
-static void put_base64(FILE *stream, const uint8_t *bytes, size_t size)
+/* The encoding of reports/page/src/base/base128.ts, in UTF-8. */
+static void put_base128(FILE *stream, const uint8_t *bytes, size_t size)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    for (size_t at = 0; at < size; at += 3) {
-        uint32_t bits = 0;
-        for (size_t i = 0; i < 3; i++) {
-            bits = bits << 8 | (at + i < size ? bytes[at + i] : 0);
+    for (uint64_t bit = 0; bit / 8 < size; bit += 7) {
+        const int pair = bytes[bit / 8] << 8 | (bit / 8 + 1 < size ? bytes[bit / 8 + 1] : 0);
+        int code = pair >> (9 - bit % 8) & 127;
+        if (code == '\0' || code == '\n' || code == '\r' || code == '<') {
+            putc_unlocked(0xc2, stream);
+            code |= 128;
         }
-        for (size_t i = 0; i < 4; i++) {
-            putc_unlocked(at + i <= size ? digits[bits >> (18 - 6 * i) & 63] : '=', stream);
-        }
+        putc_unlocked(code, stream);
     }
+}
+
+static void put_deflated(struct page_html *html, const char *name, const void *data, size_t size)
+{
+    FILE *stream = html->output.stream;
+    fprintf(stream, "<script type=\"application/octet-stream\" id=\"fallacy-%s\">", name);
+    put_base128(stream, data, size);
+    fputs("</script>\n", stream);
 }
 
 /* Frees `data`, which is NULL if memory has run out. */
@@ -112,10 +119,7 @@ static bool put_block(struct page_html *html, const char *name, void *data, size
     uint8_t *packed = data ? malloc(packed_size) : NULL;
     const bool done = packed && compress(packed, &packed_size, data, size) == Z_OK;
     if (done) {
-        fprintf(html->output.stream, "<script type=\"application/octet-stream\" id=\"fallacy-%s\">",
-                name);
-        put_base64(html->output.stream, packed, packed_size);
-        fputs("</script>\n", html->output.stream);
+        put_deflated(html, name, packed, packed_size);
     } else {
         fprintf(stderr, "fallacy: out of memory for the page\n");
     }
@@ -136,9 +140,14 @@ bool page_html_add_trace(struct page_html *html, cJSON *entry, const struct page
 static bool put_simulator(struct page_html *html)
 {
     size_t size_bytes;
-    char *module = read_part(html, "simulator.wasm", &size_bytes);
+    char *module = read_part(html, "simulator.wasm.zlib", &size_bytes);
+    if (!module) {
+        return say_not_built(html);
+    }
     cJSON_AddItemToObject(html->manifest, "recording", page_recording_schema());
-    return module ? put_block(html, "simulator", module, size_bytes) : say_not_built(html);
+    put_deflated(html, "simulator", module, size_bytes);
+    free(module);
+    return true;
 }
 
 static bool put_rest(struct page_html *html)

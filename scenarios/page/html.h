@@ -1,5 +1,5 @@
 /* The HTML file: the built page, with blocks of data in place of its marker. Each block is deflated
- * and in base64, so no name or title can end its element. Errors are printed on stderr. */
+ * and encoded without "<", so no name or title can end its element. Errors go to stderr. */
 #ifndef SCENARIOS_PAGE_HTML_H
 #define SCENARIOS_PAGE_HTML_H
 

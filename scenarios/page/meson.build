@@ -38,7 +38,7 @@ foreach source : sim_sources + nodes_sources
   folder = '@0@'.format(source).split('/')[1]
   if folder in ['base', 'check', 'disk', 'net', 'raft', 'world']
     page_hot += source
-  else
+  elif folder != 'registry.c'
     page_cold += source
   endif
 endforeach
@@ -49,6 +49,8 @@ page_libraries = [
   static_library('hot', page_hot, c_args: page_args + '-fno-unroll-loops',
     override_options: ['optimization=2'], include_directories: root_inc),
   static_library('cold', page_cold, c_args: nodes_args, include_directories: root_inc),
+  static_library('entry', 'module.c', 'platform.c', scenarios_sources, page_shared, scenario_data,
+    c_args: page_args, include_directories: root_inc),
   page_cjson,
 ]
 
@@ -57,11 +59,13 @@ page_objects = []
 foreach library : page_libraries
   page_objects += library.extract_all_objects(recursive: true)
 endforeach
-executable('simulator', 'module.c', 'platform.c', scenarios_sources, page_shared, scenario_data,
-  name_suffix: 'wasm', objects: page_objects, include_directories: root_inc,
-  c_args: page_args,
-  link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
-              '-Wl,--max-memory=2147483648'])
+# The limit on the size of a report is for Raft alone, so `npm run figures` measures raft_only.
+foreach name, kinds : {'simulator': nodes_args, 'raft_only': '-DFALLACY_KINDS=KIND(raft)'}
+  executable(name, '../../nodes/registry.c', name_suffix: 'wasm', objects: page_objects,
+    include_directories: root_inc, c_args: kinds,
+    link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
+                '-Wl,--max-memory=2147483648'])
+endforeach
 
 # Tells `fallacy report` which scenarios the page can run.
 configure_file(output: 'kinds.txt', capture: true,

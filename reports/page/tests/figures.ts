@@ -1,10 +1,13 @@
 // `npm run figures`: measures sizes and speeds, and prints each beside its target. Times mean
 // something only on an idle machine, so a missed target is printed and fails nothing.
-import { statSync } from 'node:fs';
+
+import { execFileSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { encodeBase128 } from '../src/base/base128';
 import { sum } from '../src/base/collections';
 import { quantile } from '../src/base/statistics';
-import { fallacy, fileOf, INCIDENT, playground, TWIN, written } from './program';
+import { fallacy, fileOf, INCIDENT, playground, ROOT, TWIN, written } from './program';
 import { type Reader, test } from './reader';
 
 const median = (values: number[]) => quantile(values, 0.5) ?? Number.NaN;
@@ -54,7 +57,25 @@ async function firstPicture(reader: Reader, what: string, file: string, mostMs: 
   print('  cpu time of all threads', median(cpuTimes), 'ms');
 }
 
+/** What the node kinds other than Raft add to a page. */
+function otherKindsBytes(): number {
+  const cwd = `${ROOT}/build-page`;
+  const module = 'scenarios/page/raft_only.wasm';
+  execFileSync('ninja', [module], { cwd });
+  const [all, raft] = [
+    readFileSync(`${cwd}/simulator.wasm.zlib`),
+    execFileSync('zopfli', ['--zlib', '--i3', '-c', module], { cwd }),
+  ].map((bytes) => Buffer.byteLength(encodeBase128(bytes)));
+  return all - raft;
+}
+
 test('sizes', () => {
+  print(
+    'report with Raft alone',
+    (statSync(incident()).size - otherKindsBytes()) / 1000,
+    'kB',
+    450,
+  );
   print('page without the simulator', statSync('dist/index.html').size / 1000, 'kB');
   print('report with all node kinds', statSync(incident()).size / 1000, 'kB');
   print('playground', statSync(playground()).size / 1000, 'kB', 1500);
@@ -85,7 +106,7 @@ test('recordings', async ({ reader }) => {
   await firstPicture(
     reader,
     'recording as a trace',
-    recordingPage('traced', 'libraft/over_ack', '540s'),
+    recordingPage('traced', 'libraft/over_ack', '560s'),
     3000,
   );
 });
@@ -95,6 +116,7 @@ test('frames', async ({ reader }) => {
   for (const seconds of [160, 5]) {
     await reader.open(`run=${INCIDENT}&view=20000~${20_000 + 1000 * seconds}`, incident());
     await reader.page.waitForTimeout(3000);
+    const beforeMs = await cpuMs(reader);
     const frames = await reader.diagram.evaluate(async (canvas) => {
       const times: number[] = [];
       while (times.length <= 100) {
@@ -105,6 +127,7 @@ test('frames', async ({ reader }) => {
       return times.slice(1).map((time, i) => time - times[i]);
     });
     print(`median frame while panning over ${700 * seconds} messages`, median(frames), 'ms', 33);
+    print('  cpu time of all threads', ((await cpuMs(reader)) - beforeMs) / frames.length, 'ms');
   }
 });
 
@@ -146,9 +169,11 @@ test('speed of the simulator', async ({ reader }) => {
     return performance.now() - startMs;
   }
   const nativeMs = await timed(() =>
-    fallacy('sweep', fileOf(INCIDENT), '--seeds', '1..30', '--jobs', '1'),
+    fallacy('sweep', fileOf(INCIDENT), '--seeds', '1..10', '--jobs', '1'),
   );
   await reader.open('', incident());
+  await reader.part('Number of seeds').selectOption('10 seeds');
+  await reader.page.waitForTimeout(3000);
   const pageMs = await timed(() => reader.press('Run a sweep'));
   print('a sweep in the page', (100 * pageMs) / nativeMs, '% of the native time', 200);
 });

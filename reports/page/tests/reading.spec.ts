@@ -26,6 +26,7 @@ test('Kafka shows the leaders and the logs of a partition', async ({ reader }) =
   await reader.part('Go to a time').fill('115 s');
   await reader.page.keyboard.press('Enter');
   await expect(reader.part('Logs of orders-0')).toContainText('broker1 stale leader');
+  await expect(reader.part('Logs of orders-0').locator('.lost').last()).toBeVisible();
 });
 
 test('the reader zooms, pans, searches and folds', async ({ reader, page }) => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { decodeBase128, encodeBase128 } from './base128';
 import { range } from './collections';
 import { duration, instant, list, percent, sentence } from './format';
 import { confine, zoomed } from './span';
@@ -35,4 +36,12 @@ test('the intervals agree with the tables', () => {
 test('a quantile is one of the values', () => {
   expect([0.5, 0.99].map((share) => quantile([30, 4, 100, 2], share))).toEqual([4, 100]);
   expect(quantile([], 0.5)).toBeNull();
+});
+
+test('data of any length survive base128, whose text cannot end an element', () => {
+  for (const length of [...range(16), 2000]) {
+    const bytes = Uint8Array.from(range(length), (i) => i * 37);
+    expect(decodeBase128(encodeBase128(bytes))).toEqual(bytes);
+    expect(encodeBase128(bytes)).not.toMatch(/[<\0\r\n]/);
+  }
 });

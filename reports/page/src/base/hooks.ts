@@ -40,3 +40,12 @@ export function useWidth<E extends HTMLElement = HTMLDivElement>() {
   }, []);
   return [ref, width] as const;
 }
+
+/** False until the browser has painted the component once. */
+export function usePainted(): boolean {
+  const [painted, setPainted] = useState(false);
+  useEffect(() => {
+    requestAnimationFrame(() => setTimeout(() => setPainted(true)));
+  }, []);
+  return painted;
+}

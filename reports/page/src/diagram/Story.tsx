@@ -4,7 +4,7 @@ import { count, instant } from '../base/format';
 import { useAsync } from '../base/hooks';
 import type { Moment, Run } from '../engine/types';
 import { CauseText, followCause } from '../panels/Causes';
-import { MiniatureLogs } from '../panels/Logs';
+import { cellClass, MiniatureLogs } from '../panels/Logs';
 import { type LogTable, logTables } from '../panels/log-table';
 import { showStory } from '../state/view';
 import { causesOf } from '../words/causes';
@@ -21,13 +21,7 @@ function changedLogs(run: Run, moments: Moment[], scope: string): (LogTable | un
       : undefined,
   );
   const looks = tables.map((table) =>
-    table?.rows
-      .map(({ log, cells }) => [
-        log.commit,
-        log.last,
-        cells.map((cell) => [cell?.term, cell?.diverges]),
-      ])
-      .join(),
+    table?.rows.map(({ log, cells }) => [log.commit, log.last, cells.map(cellClass)]).join(),
   );
   return tables.map((table, i) => (looks[i] === looks[i - 1] ? undefined : table));
 }

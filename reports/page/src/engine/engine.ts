@@ -20,7 +20,7 @@ import { clean } from './words';
 
 /** What the engine needs of the browser. */
 export interface Host {
-  /** A block of data in base64; empty if the file has none of that name. */
+  /** An encoded block of data; empty if the file has none of that name. */
   block(name: string): string;
   spawn(): WorkerLike;
 }

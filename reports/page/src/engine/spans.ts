@@ -62,7 +62,7 @@ function collectRoles(trace: Trace): RoleSpan[] {
   head.nodes.forEach(({ group }, node) => {
     if (head.groups[group].kind !== 'client') roles.stop(node, 0);
   });
-  for (let i = 0; i < events.count; i++) {
+  for (const i of events.changes) {
     const kind = events.kind[i];
     const node = events.node[i];
     const timeNs = events.timeNs[i];
@@ -144,7 +144,7 @@ export function faultSpans({ head, events, endNs }: Trace): FaultSpan[] {
       }
     }
   };
-  for (let i = 0; i < events.count; i++) {
+  for (const i of events.changes) {
     if (events.kind[i] === EventKind.boot)
       release(i, (_, span) => ENDED_BY_BOOT.includes(span.kind));
     if (events.kind[i] !== EventKind.fault) continue;

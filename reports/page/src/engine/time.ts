@@ -73,7 +73,10 @@ export function nodeStates(run: RunData, timeNs: number): NodeState[] {
     paused: false,
     values: [] as number[],
   }));
-  for (let i = 0, count = countUpTo(run.events.timeNs, timeNs); i < count; i++) {
+  const { changes } = run.events;
+  const count = countUpTo(changes, countUpTo(run.events.timeNs, timeNs) - 1);
+  for (let k = 0; k < count; k++) {
+    const i = changes[k];
     if (kind[i] === EventKind.fact) states[node[i]].values[detail[i]] = a[i];
     else if (kind[i] === EventKind.pause || kind[i] === EventKind.resume)
       states[node[i]].paused = kind[i] === EventKind.pause;

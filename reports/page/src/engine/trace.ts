@@ -166,8 +166,10 @@ function readEvents(reader: Reader, nodeCount: number) {
     a: new Float64Array(count),
     b: new Float64Array(count),
     subject: new Int32Array(count).fill(-1),
+    changes: new Uint32Array(),
   };
   const { timeNs, kind, node, peer, detail, size, a, b } = events;
+  const changes = [];
   for (let i = 0, nowNs = 0; i < count; i++) {
     const first = reader.number();
     kind[i] = first & ~PERIODIC;
@@ -180,9 +182,12 @@ function readEvents(reader: Reader, nodeCount: number) {
     size[i] = reader.number();
     a[i] = reader.signed();
     b[i] = reader.signed();
+    if (kind[i] <= EventKind.leave || kind[i] === EventKind.fact || kind[i] === EventKind.fault)
+      changes.push(i);
     if (kind[i] === EventKind.setting) peer[i] = -1; // It is an administrator, not a node.
     if (node[i] >= nodeCount || peer[i] >= nodeCount) throw damaged();
   }
+  events.changes = new Uint32Array(changes);
   return { events, periodic };
 }
 

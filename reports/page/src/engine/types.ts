@@ -324,6 +324,8 @@ export interface Events {
   b: Float64Array;
   /** Index into `messages`, `operations` or `faults`, as the kind says; else -1. */
   subject: Int32Array;
+  /** The few rows that change a node's state: boots, crashes, pauses, facts and faults. */
+  changes: Uint32Array;
 }
 
 export interface ClockChange {

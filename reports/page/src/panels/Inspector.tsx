@@ -50,12 +50,13 @@ function State({ run, moment, width }: Props) {
   return (
     <>
       {tables.map((table) => (
-        <Logs key={table.name} run={run} table={table} timeNs={moment.logsAtNs} />
+        <Logs key={table.name} run={run} table={table} />
       ))}
       {tables.length > 0 && (
         <ul class="legend">
           <li data-mark="committed">committed</li>
           <li data-mark="failed">diverges</li>
+          <li data-mark="lost">committed, but the leader lacks it</li>
           {moment.logsAtNs !== moment.timeNs && (
             <li>as last recorded, at {instant(moment.logsAtNs)}</li>
           )}

@@ -1,14 +1,27 @@
 // Aligns the replicas of a log, so that equal indices share a column.
 import { ascending, groupBy, unique } from '../base/collections';
 import { inScope } from '../diagram/marks/roles';
-import type { Entry, Log, Moment, RunData } from '../engine/types';
+import type { Entry, Log, Moment, RoleSpan, RunData } from '../engine/types';
+
+export interface LogRow {
+  log: Log;
+  role?: RoleSpan['role'];
+  cells: LogCell[];
+}
+
+export interface LogCell {
+  index: number;
+  entry?: Entry;
+  /** "lost": this replica has committed the entry, but the newest leader does not have it. */
+  state: 'absent' | 'uncommitted' | 'committed' | 'lost';
+}
 
 export interface LogTable {
   /** The partition or the group. */
   name: string;
   /** Rising, perhaps with gaps. */
   indices: number[];
-  rows: { log: Log; cells: (Entry | undefined)[] }[];
+  rows: LogRow[];
 }
 
 /** The first divergence and the ends of the logs have priority; the latest entries fill the rest. */
@@ -21,6 +34,23 @@ export function chooseIndices(logs: Log[], countMax: number): number[] {
   const ends = ascending(logs.map((log) => log.last)).reverse();
   const wanted = unique([divergence, divergence - 1, ...ends, ...[...known].reverse()]);
   return ascending(wanted.filter((index) => known.includes(index)).slice(0, countMax));
+}
+
+function cellOf(log: Log, leader: Log | undefined, index: number): LogCell {
+  const [entry, leaders] = [log, leader].map((each) =>
+    each?.entries.find((other) => other.index === index),
+  );
+  if (index > log.last) return { index, state: 'absent' };
+  if (index > log.commit) return { index, entry, state: 'uncommitted' };
+  const lost = leader && (index > leader.last || (entry && leaders && entry.term !== leaders.term));
+  return { index, entry, state: lost ? 'lost' : 'committed' };
+}
+
+function roleOf(run: RunData, { node, scope }: Log, timeNs: number) {
+  const current = ({ fromNs, untilNs }: RoleSpan) =>
+    fromNs <= timeNs && (timeNs < untilNs || untilNs >= run.endNs);
+  return run.roles.find((span) => span.node === node && span.scope === scope && current(span))
+    ?.role;
 }
 
 /** The chosen partition's table comes first. */
@@ -36,12 +66,13 @@ export function logTables(
     .sort((a, b) => b.scope.length - a.scope.length);
   return groupBy(logs, nameOf).map((replicas) => {
     const indices = chooseIndices(replicas, columnCountMax);
-    const cellsOf = (log: Log) =>
-      indices.map((index) => log.entries.find((entry) => entry.index === index));
-    return {
-      name: nameOf(replicas[0]),
-      indices,
-      rows: replicas.map((log) => ({ log, cells: cellsOf(log) })),
-    };
+    const roles = replicas.map((log) => roleOf(run, log, moment.logsAtNs));
+    const leader = replicas[roles.indexOf('leader')];
+    const rows = replicas.map((log, i) => ({
+      log,
+      role: roles[i],
+      cells: indices.map((index) => cellOf(log, leader, index)),
+    }));
+    return { name: nameOf(replicas[0]), indices, rows };
   });
 }

@@ -3,6 +3,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import { unique } from '../base/collections';
 import { Button, Disclosure, setter } from '../base/controls';
 import { instant, list } from '../base/format';
+import { usePainted } from '../base/hooks';
 import { Likelihood } from '../charts/Likelihood';
 import { RunCharts } from '../charts/RunCharts';
 import { Controls } from '../diagram/Controls';
@@ -107,6 +108,17 @@ function Appendix({ run }: { run: Run }) {
   );
 }
 
+/** What lies below the first screen waits for the diagram. */
+function Details({ run }: { run: Run }) {
+  if (!usePainted()) return <div aria-busy="true" />;
+  return (
+    <>
+      <Panels run={run} />
+      {!embedded.value && <Appendix run={run} />}
+    </>
+  );
+}
+
 function Notices({ first }: { first: Run }) {
   const changes = first.spec.sets.map((set) => changeWords(first, set));
   return (
@@ -146,8 +158,7 @@ export function RunPage({ first }: { first: Run }) {
       </div>
       <LatestEvent run={run} />
       {step && <Worksheet run={first} />}
-      {!concealed.value && <Panels run={run} />}
-      {!concealed.value && !embedded.value && <Appendix run={run} />}
+      {!concealed.value && <Details run={run} />}
       <Footer run={run} />
     </>
   );

@@ -40,6 +40,8 @@ const through = (times: number[], pixels: number[]) => ({
 
 /** True time: equal durations have equal lengths. */
 export function trueScale(view: Span, start: number, end: number): Scale {
+  const pixel = (timeNs: number) =>
+    start + ((timeNs - view.fromNs) * (end - start)) / lengthNs(view);
   function ticks(gap: number) {
     const leastNs = (lengthNs(view) * gap) / Math.max(1, end - start);
     const decadeNs = 10 ** Math.floor(Math.log10(leastNs));
@@ -49,7 +51,7 @@ export function trueScale(view: Span, start: number, end: number): Scale {
       .map((i) => (first + i) * stepNs)
       .map((timeNs) => ({ timeNs, text: instant(timeNs, stepNs) }));
   }
-  return { ...through([view.fromNs, view.untilNs], [start, end]), ticks, even: false };
+  return { ...through([view.fromNs, view.untilNs], [start, end]), ticks, pixel, even: false };
 }
 
 /**

@@ -31,6 +31,7 @@ function drawLeader(pen: Pen, scene: Scene, span: RoleSpan) {
       : { fill: 'leader', radius },
   );
 
+  if (!radius) return;
   const who = lane.nodes.length > 1 ? `${scene.run.nodes[span.node].name}: ` : '';
   const term = `${span.scope ? 'epoch' : 'term'} ${span.term}`;
   const full = `${who}${mark}${span.scope && ` of ${span.scope}`}, ${term}`;

@@ -40,6 +40,13 @@ export function canvasSurface(
       paintPath(paint);
     },
     box(rectangle, paint) {
+      // Most boxes are plain, and a canvas fills those much faster without a path.
+      if (paint.fill && !paint.stroke && !paint.radius) {
+        context.globalAlpha = paint.alpha ?? 1;
+        context.fillStyle = palette[paint.fill];
+        return context.fillRect(...rectangle);
+      }
+
       context.beginPath();
       if (paint.radius) context.roundRect(...rectangle, paint.radius);
       else context.rect(...rectangle);
