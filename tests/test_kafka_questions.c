@@ -6,18 +6,10 @@ TestSuite(kafka_questions, .init = make_folder, .fini = remove_folder, .timeout 
 
 Test(kafka_questions, have_their_answers_over_seeds)
 {
-    static const char *const questions[] = {
-        "K02_follower_dies_writes_hang",     "K02_follower_dies_in_kafka_3",
-        "K02_follower_cut_off_writes_hang",  "K10_unclean_election_switched_on",
-        "K12_power_cut_everywhere",          "K12_one_broker_never_returns",
-        "K14_third_site_for_a_controller",   "K22_crash_of_a_consumer_doubles",
-        "K30_open_transaction_holds_readers"};
-    for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
-        char arguments[200];
-        (void)snprintf(arguments, sizeof arguments,
-                       "sweep scenarios/kafka/%s.json --seeds 1..40 --jobs 1", questions[i]);
-        cr_expect_eq(fallacy(arguments), 0, "%s", output);
-    }
+    shell(
+        "files=$(grep -l expect_over_seeds scenarios/kafka/K*.json) || exit 1; for f in $files; do "
+        "\"$FALLACY\" sweep $f --seeds 1..40 --jobs 1 >$D/out || { cat $D/out >&2; exit 1; }; "
+        "done");
 }
 
 Test(kafka_questions, the_example_of_the_readme_meets_its_expectations)

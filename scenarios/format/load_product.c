@@ -225,8 +225,8 @@ static struct sim_value standard_of(const struct product *p, uint32_t setting)
 {
     const struct sim_plan *plan = p->l->plan;
     const struct sim_configuration *own = p->node->kind->configuration;
-    const bool inherits = own->version && own->version &&
-                          strcmp(p->node->kind->settings[setting].name, own->version) == 0;
+    const bool inherits =
+        own->version && strcmp(p->node->kind->settings[setting].name, own->version) == 0;
     for (uint32_t g = 0; inherits && g < plan->group_count; g++) {
         const struct sim_plan_node *other = sim_group_node(plan, g);
         if (sim_group_names(plan, p->group, g) && other->kind->configuration != own &&

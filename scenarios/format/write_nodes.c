@@ -48,8 +48,7 @@ static bool differs_elsewhere(const struct sim_plan *plan, const struct sim_plan
         return false;
     }
     const char *version = node->kind->configuration->version;
-    const bool is_version =
-        node->kind->configuration->version && version && strcmp(setting->name, version) == 0;
+    const bool is_version = version && strcmp(setting->name, version) == 0;
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_plan_node *other = sim_group_node(plan, g);
         const uint32_t i = sim_setting_named(other->kind, setting->name);

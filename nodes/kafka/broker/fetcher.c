@@ -201,7 +201,7 @@ void kafka_fetch_closed(struct kafka_broker *b, struct sim_env *env, uint32_t no
 static bool is_current(const struct kafka_broker *b, const struct kafka_slot *slot, uint32_t leader)
 {
     return follows(slot, leader) && (slot->asked_epoch == slot->replica.leader_epoch ||
-                                     kafka_has_bug(b->bugs, KAFKA_M62_STALE_ANSWER));
+                                     kafka_has_bug(b->bugs, KAFKA_M62_STALE_ANSWER_NEW_EPOCH));
 }
 
 static void refused(struct sim_env *env, struct kafka_slot *slot, int32_t error)
@@ -220,7 +220,7 @@ static void out_of_range(struct kafka_broker *b, struct sim_env *env, struct kaf
         truncate_to(b, env, r, part->diverging.end);
     } else if (part->start > r->log.leo) { /* Retention has passed the follower. */
         kafka_log_restart_at(&r->log, env, part->start);
-        if (kafka_has_bug(b->bugs, KAFKA_M12_HW_NOT_RESET)) {
+        if (kafka_has_bug(b->bugs, KAFKA_M12_TRUNC_HW_NOT_RESET)) {
             r->log.hw = before.hw;
         }
         tell_truncated(b, env, r, &before);
@@ -237,10 +237,11 @@ static void take_hw(struct kafka_log *log, int64_t hw)
 static void diverges(struct kafka_broker *b, struct sim_env *env, struct kafka_replica *r,
                      const struct kafka_fetched_part *part)
 {
-    if (kafka_has_bug(b->bugs, KAFKA_M11_HW_BEFORE_TRUNCATION)) {
+    if (kafka_has_bug(b->bugs, KAFKA_M11_HW_BEFORE_TRUNCATE)) {
         take_hw(&r->log, part->hw);
     }
-    if (part->diverging.end < r->log.leo || !kafka_has_bug(b->bugs, KAFKA_M07_EPOCH_TAIL_KEPT)) {
+    if (part->diverging.end < r->log.leo ||
+        !kafka_has_bug(b->bugs, KAFKA_M07_EPOCH_CACHE_TAIL_KEPT)) {
         truncate_to(b, env, r, kafka_truncation_offset(&r->log, part->diverging));
     }
 }
@@ -289,8 +290,8 @@ static void take_fetched(struct kafka_broker *b, struct sim_env *env, uint32_t l
     struct kafka_fetched_part part;
     while (kafka_take_fetched_part(in, &part)) {
         struct kafka_slot *slot = kafka_slot(b, part.partition);
-        const bool regardless =
-            part.diverging.epoch >= 0 && kafka_has_bug(b->bugs, KAFKA_M09_LATE_TRUNCATION);
+        const bool regardless = part.diverging.epoch >= 0 &&
+                                kafka_has_bug(b->bugs, KAFKA_M09_TRUNC_AFTER_FETCHER_REMOVED);
         if (!slot || !(regardless ||
                        (is_current(b, slot, leader) && part.offset == slot->replica.log.leo))) {
             continue;

@@ -116,7 +116,7 @@ void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t parti
         }
     } else if (kafka_become_follower(r, env, info, &restart) && restart) {
         kafka_follow(b, env, slot);
-        if (same_leader && kafka_has_bug(b->bugs, KAFKA_M06_SAME_LEADER_NO_TRUNCATION)) {
+        if (same_leader && kafka_has_bug(b->bugs, KAFKA_M06_SKIP_TRUNC_SAME_LEADER)) {
             slot->truncating = false;
         }
     }

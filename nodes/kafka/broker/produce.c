@@ -55,7 +55,7 @@ static int64_t check_sequence(const struct kafka_broker *b, struct kafka_replica
             *error = KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER;
         }
     }
-    return duplicate >= r->log.hw && kafka_has_bug(b->bugs, KAFKA_M60_DUPLICATE_IN_FLIGHT)
+    return duplicate >= r->log.hw && kafka_has_bug(b->bugs, KAFKA_M60_DUP_DESPITE_IDEMPOTENCE)
                ? -1
                : duplicate;
 }
@@ -67,7 +67,7 @@ static int32_t check_marker(struct kafka_broker *b, struct kafka_replica *r, str
     const struct kafka_sequence *known =
         kafka_sequence_of(&r->log.producers, env, marker->producer);
     struct kafka_sequence s = known ? *known : (struct kafka_sequence){0};
-    const uint32_t version = kafka_has_bug(b->bugs, KAFKA_M44_ABORT_WITHOUT_BUMP)
+    const uint32_t version = kafka_has_bug(b->bugs, KAFKA_M44_TIMEOUT_ABORT_NO_BUMP)
                                  ? 1
                                  : kafka_transaction_version(b, env);
     const int32_t error =
@@ -122,7 +122,8 @@ static void append(struct kafka_broker *b, struct sim_env *env, struct kafka_bat
         part->epoch = kafka_epochs_at(&r->log.epochs, part->base); /* A duplicate's may be older. */
     }
     part->required = acks_all && !part->error ? part->base + batch->count : 0;
-    part->base = repeated && kafka_has_bug(b->bugs, KAFKA_M60_OFFSET_ZERO) ? 0 : part->base;
+    part->base =
+        repeated && kafka_has_bug(b->bugs, KAFKA_M60_SPURIOUS_OFFSET_ZERO) ? 0 : part->base;
 }
 
 /* ---- Waiting ------------------------------------------------------------------------------- */

@@ -169,7 +169,7 @@ static kafka_set counted(const struct kafka_replica *r, uint64_t bugs)
     if (kafka_has_bug(bugs, KAFKA_M19_OPTIMISTIC_SHRINK) && r->pending == KAFKA_ISR_SHRINKS) {
         return r->pending_isr;
     }
-    return kafka_has_bug(bugs, KAFKA_M18_HW_BY_COMMITTED_ISR) ? r->isr : kafka_maximal_isr(r);
+    return kafka_has_bug(bugs, KAFKA_M18_HW_COMMITTED_ISR) ? r->isr : kafka_maximal_isr(r);
 }
 
 bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around)

@@ -67,7 +67,7 @@ static int64_t readable_end(const struct kafka_broker *b, const struct kafka_rep
                    ? 0
                    : r->log.leo;
     }
-    return reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M42_READ_OPEN_TRANSACTIONS)
+    return reader->header.committed && !kafka_has_bug(b->bugs, KAFKA_M42E_DIRTY_LSO_READ)
                ? kafka_log_stable(&r->log)
                : r->log.hw;
 }

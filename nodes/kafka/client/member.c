@@ -62,7 +62,7 @@ static bool revoke_except(struct kafka_consumer *c, struct sim_env *env,
         struct kafka_position *position = &c->positions[i];
         if (position->state != KAFKA_UNASSIGNED && !kafka_partitions_has(kept, i)) {
             position->state = KAFKA_REVOKING;
-            if (!kafka_has_bug(c->bugs, KAFKA_M71_REVOKED_RECORDS)) {
+            if (!kafka_has_bug(c->bugs, KAFKA_M71_REVOKED_RECORDS_RETURNED)) {
                 position->left = (struct kafka_in){0};
             }
             any = true;

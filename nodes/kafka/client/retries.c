@@ -72,7 +72,7 @@ static void renumber(struct kafka_producer *p, struct sim_env *env, struct kafka
     }
     const bool blind = count > KAFKA_BATCHES_KEPT || lane->last_acked < 0 ||
                        lane->last_acked >= lane->first->sequence;
-    if (count > 1 && kafka_has_bug(p->bugs, KAFKA_M49_RENUMBER_UNORDERED)) {
+    if (count > 1 && kafka_has_bug(p->bugs, KAFKA_M49_SEQ_REASSIGN_ORDER)) {
         swap_first_two(lane);
     }
     lane->epoch = ++p->epoch;

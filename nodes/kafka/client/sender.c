@@ -24,7 +24,7 @@ static struct kafka_pending *ready_batch(const struct kafka_producer *p, const s
     struct kafka_pending *batch = lane->first;
     /* With one request in flight the partition is muted, even if its leader changes. */
     if (batch && batch->request && setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) == 1 &&
-        !kafka_has_bug(p->bugs, KAFKA_M47_RETRY_REORDERS)) {
+        !kafka_has_bug(p->bugs, KAFKA_M47_RETRY_REORDER)) {
         return NULL;
     }
     while (batch && batch->request != 0) {
@@ -59,8 +59,9 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
     const struct kafka_batch sent = {
         .count = batch->count,
         .flags = p->transactional ? KAFKA_BATCH_TRANSACTIONAL : 0,
-        .producer =
-            kafka_has_bug(p->bugs, KAFKA_M51_IDEMPOTENCE_OFF) && !p->transactional ? -1 : p->id,
+        .producer = kafka_has_bug(p->bugs, KAFKA_M51_IDEMPOTENCE_SILENTLY_OFF) && !p->transactional
+                        ? -1
+                        : p->id,
         .producer_epoch = batch->epoch,
         .sequence = batch->sequence,
         .created_ns = batch->created_ns,

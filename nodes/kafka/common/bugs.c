@@ -11,10 +11,10 @@ uint64_t kafka_rules_undone(uint64_t bugs)
         [KAFKA_M01_TRUNCATE_TO_HW] = RULE(DIVERGING_EPOCH) | RULE(LEADER_EPOCHS),
         [KAFKA_M02_NO_FLOOR_EPOCH] = RULE(DIVERGING_EPOCH) | RULE(FLOOR_EPOCH),
         [KAFKA_M03_NO_EPOCH_IN_FETCH] = RULE(DIVERGING_EPOCH) | RULE(FENCED_FETCH),
-        [KAFKA_M04_NO_EPOCH_AT_ELECTION] = RULE(DIVERGING_EPOCH) | RULE(EPOCH_AT_ELECTION),
-        [KAFKA_M05_JOIN_BELOW_EPOCH_START] = RULE(JOIN_AT_EPOCH_START),
-        [KAFKA_M06_SAME_LEADER_NO_TRUNCATION] = RULE(DIVERGING_EPOCH),
-        [KAFKA_M13_STALE_ISR_AFTER_REBOOT] = RULE(REPLICA_EPOCH),
+        [KAFKA_M04_NO_EPOCH_ON_BECOME_LEADER] = RULE(DIVERGING_EPOCH) | RULE(EPOCH_AT_ELECTION),
+        [KAFKA_M05_ISR_JOIN_BELOW_LESO] = RULE(JOIN_AT_EPOCH_START),
+        [KAFKA_M06_SKIP_TRUNC_SAME_LEADER] = RULE(DIVERGING_EPOCH),
+        [KAFKA_M13_STALE_ISR_REBOOT] = RULE(REPLICA_EPOCH),
         [KAFKA_M16_HW_BELOW_MIN_ISR] = RULE(STRICT_MIN_ISR),
     };
     uint64_t rules = 0;
@@ -37,48 +37,49 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
                                      "Fetches carry no epochs, so that a leader counts a follower "
                                      "whose log is another one.",
                                      "KAFKA-7395, KIP-320", "logs_match"},
-    [KAFKA_M04_NO_EPOCH_AT_ELECTION] =
+    [KAFKA_M04_NO_EPOCH_ON_BECOME_LEADER] =
         {"M04_no_epoch_on_become_leader",
          "A leader notes its epoch only at its first append. Until then it cannot answer a "
          "follower with a later epoch, which truncates to its high watermark.",
          "KAFKA-7415", "committed_kept"},
-    [KAFKA_M05_JOIN_BELOW_EPOCH_START] =
+    [KAFKA_M05_ISR_JOIN_BELOW_LESO] =
         {"M05_isr_join_below_leso",
          "A follower joins the ISR at a new leader's high watermark, which lags.", "KAFKA-7128",
          "committed_kept"},
-    [KAFKA_M06_SAME_LEADER_NO_TRUNCATION] =
+    [KAFKA_M06_SKIP_TRUNC_SAME_LEADER] =
         {"M06_skip_trunc_same_leader",
          "A follower does not truncate in a new epoch of the same leader, although it has missed "
          "an epoch in between.",
          "KAFKA-7164", "logs_match"},
-    [KAFKA_M07_EPOCH_TAIL_KEPT] = {"M07_epoch_cache_tail_kept",
-                                   "A follower that has no record to cut off keeps an epoch that "
-                                   "its leader never had, and diverges for ever.",
-                                   "KAFKA-10706", "writable"},
+    [KAFKA_M07_EPOCH_CACHE_TAIL_KEPT] =
+        {"M07_epoch_cache_tail_kept",
+         "A follower that has no record to cut off keeps an epoch that "
+         "its leader never had, and diverges for ever.",
+         "KAFKA-10706", "writable"},
     [KAFKA_M08_STATE_OF_DIVERGING] = {"M08_state_of_diverging",
                                       "A leader counts what a follower has that diverges from it.",
                                       "KAFKA-13141", "high_watermark_safe"},
-    [KAFKA_M09_LATE_TRUNCATION] =
+    [KAFKA_M09_TRUNC_AFTER_FETCHER_REMOVED] =
         {"M09_trunc_after_fetcher_removed",
          "A replica truncates on a late answer to its fetch, even if it leads by now.",
          "KAFKA-13207", "high_watermark_safe"},
-    [KAFKA_M11_HW_BEFORE_TRUNCATION] =
+    [KAFKA_M11_HW_BEFORE_TRUNCATE] =
         {"M11_hw_before_truncate",
          "A follower takes its leader's high watermark before it truncates its diverging records.",
          "KAFKA-14704", "high_watermark_safe"},
-    [KAFKA_M12_HW_NOT_RESET] =
+    [KAFKA_M12_TRUNC_HW_NOT_RESET] =
         {"M12_trunc_hw_not_reset",
          "A follower that retention has passed starts a new log, but keeps its old high watermark.",
          "KAFKA-9491", "high_watermark_safe"},
-    [KAFKA_M13_STALE_ISR_AFTER_REBOOT] = {"M13_stale_isr_reboot",
-                                          "AlterPartition has no broker epochs, so a late one adds "
-                                          "a follower that has restarted and lost records since.",
-                                          "KAFKA-14139, KIP-903", "committed_kept"},
+    [KAFKA_M13_STALE_ISR_REBOOT] = {"M13_stale_isr_reboot",
+                                    "AlterPartition has no broker epochs, so a late one adds "
+                                    "a follower that has restarted and lost records since.",
+                                    "KAFKA-14139, KIP-903", "committed_kept"},
     [KAFKA_M16_HW_BELOW_MIN_ISR] = {"M16_hw_below_min_isr",
                                     "The high watermark rises with fewer in-sync replicas than "
                                     "min.insync.replicas.",
                                     "KAFKA-15583", "high_watermark_safe"},
-    [KAFKA_M18_HW_BY_COMMITTED_ISR] =
+    [KAFKA_M18_HW_COMMITTED_ISR] =
         {"M18_hw_committed_isr",
          "A leader commits without a follower that it has asked the controller to add to the ISR.",
          "KAFKA-8836, KIP-497", "high_watermark_safe"},
@@ -94,44 +95,47 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
         {"M42_append_after_io_error",
          "A broker continues after a failed append, as if the batch were in its log.",
          "KAFKA-10778", "logs_match"},
-    [KAFKA_M22_UNFENCED_WRITE] =
+    [KAFKA_M22_ZK_UNFENCED_CONTROLLER_WRITE] =
         {"M22_zk_unfenced_controller_write",
          "The controller's writes to ZooKeeper do not check the controller epoch.", "KAFKA-6082",
          "controller_fenced"},
-    [KAFKA_M23_CACHED_VERSION] =
+    [KAFKA_M23_ZK_CACHED_VERSION] =
         {"M23_zk_cached_version",
          "Before 2.7: a leader whose write of the ISR fails on the znode's version never reads the "
          "znode, and keeps its old version.",
          "KAFKA-1382, KAFKA-2729", "roles_match_zookeeper"},
-    [KAFKA_M25_BOUNCE_UNNOTICED] = {"M25_bounced_broker_aba",
-                                    "The controller compares only the names in /brokers/ids, and "
-                                    "misses a broker that restarts between two reads.",
-                                    "KAFKA-7235, KIP-380", "roles_match_zookeeper"},
-    [KAFKA_M27_HALF_TRANSITION] = {"M27_zk_half_transition",
-                                   "A broker without a connection to ZooKeeper takes the epoch of "
-                                   "a new leadership, but not the role.",
-                                   "KAFKA-9307, KAFKA-9769", "roles_match_zookeeper"},
-    [KAFKA_M37_ROLES_BEFORE_METADATA] =
-        {"M37z_lai_before_umr", "A new controller sends LeaderAndIsr before UpdateMetadata.",
-         "KAFKA-4443", "roles_match_zookeeper"},
-    [KAFKA_M38_FAILS_WITHOUT_RESIGNING] = {"M38z_controller_without_controller",
-                                           "A controller that loses its connection while it loads "
-                                           "the metadata gives up, but keeps /controller.",
-                                           "KAFKA-13407", "roles_match_zookeeper"},
-    [KAFKA_M39_ELECTS_FROM_CACHE] = {"M39z_elects_from_cached_isr",
-                                     "Before 2.7: the controller elects from its cached ISR, and "
-                                     "overwrites the znode whatever its version.",
-                                     "KIP-497", "committed_kept"},
-    [KAFKA_M42_READ_OPEN_TRANSACTIONS] =
+    [KAFKA_M25_BOUNCED_BROKER_ABA] = {"M25_bounced_broker_aba",
+                                      "The controller compares only the names in /brokers/ids, and "
+                                      "misses a broker that restarts between two reads.",
+                                      "KAFKA-7235, KIP-380", "roles_match_zookeeper"},
+    [KAFKA_M27_ZK_HALF_TRANSITION] =
+        {"M27_zk_half_transition",
+         "A broker without a connection to ZooKeeper takes the epoch of "
+         "a new leadership, but not the role.",
+         "KAFKA-9307, KAFKA-9769", "roles_match_zookeeper"},
+    [KAFKA_M37Z_LAI_BEFORE_UMR] = {"M37z_lai_before_umr",
+                                   "A new controller sends LeaderAndIsr before UpdateMetadata.",
+                                   "KAFKA-4443", "roles_match_zookeeper"},
+    [KAFKA_M38Z_CONTROLLER_WITHOUT_CONTROLLER] =
+        {"M38z_controller_without_controller",
+         "A controller that loses its connection while it loads "
+         "the metadata gives up, but keeps /controller.",
+         "KAFKA-13407", "roles_match_zookeeper"},
+    [KAFKA_M39Z_ELECTS_FROM_CACHED_ISR] =
+        {"M39z_elects_from_cached_isr",
+         "Before 2.7: the controller elects from its cached ISR, and "
+         "overwrites the znode whatever its version.",
+         "KIP-497", "committed_kept"},
+    [KAFKA_M42E_DIRTY_LSO_READ] =
         {"M42e_dirty_lso_read",
          "Consumers with read_committed get what is beyond the last stable offset.",
          "KAFKA-9807, KAFKA-9835", "only_committed"},
-    [KAFKA_M44_ABORT_WITHOUT_BUMP] =
+    [KAFKA_M44_TIMEOUT_ABORT_NO_BUMP] =
         {"M44_timeout_abort_no_bump",
          "A transaction that lasts too long is aborted without a new epoch, so that its producer "
          "goes on.",
          "KAFKA-6119", "committed_whole"},
-    [KAFKA_M43_DELAYED_END_TXN] =
+    [KAFKA_M43_DELAYED_ENDTXN] =
         {"M43_delayed_endtxn",
          "All transactions of a producer share an epoch, so that a late EndTxn ends the next one.",
          "KAFKA-17754", "committed_whole"},
@@ -147,7 +151,7 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
         {"M58_answer_while_loading",
          "A new coordinator answers OffsetFetch before it has loaded the offsets.",
          "apache/kafka PR 2436", "none_skipped"},
-    [KAFKA_M60_DUPLICATE_IN_FLIGHT] =
+    [KAFKA_M60_DUP_DESPITE_IDEMPOTENCE] =
         {"M60_dup_despite_idempotence",
          "A leader appends a retried batch again if the first copy is not committed yet.",
          "Redpanda 3039 (Jepsen 2022)", "no_duplicates"},
@@ -155,14 +159,14 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
         {"M60_aborted_read",
          "Consumers with read_committed get the records of aborted transactions.",
          "Redpanda 3036 (Jepsen 2022)", "only_committed"},
-    [KAFKA_M60_OFFSET_ZERO] = {"M60_spurious_offset_zero",
-                               "A leader acknowledges a retried batch with offset 0.",
-                               "Bufstream 0.1.0 (Jepsen 2024)", "clients_agree"},
+    [KAFKA_M60_SPURIOUS_OFFSET_ZERO] = {"M60_spurious_offset_zero",
+                                        "A leader acknowledges a retried batch with offset 0.",
+                                        "Bufstream 0.1.0 (Jepsen 2024)", "clients_agree"},
     [KAFKA_M66_MARKER_RETRY_REFUSED] =
         {"M66_marker_retry_refused",
          "A leader refuses a repeated marker, so that the transaction stays prepared for ever.",
          "KAFKA-19999", "transactions_end"},
-    [KAFKA_M72_ZOMBIE_COMMITS] =
+    [KAFKA_M72_ZOMBIE_COMMITS_OFFSETS] =
         {"M72_zombie_commits_offsets",
          "A transaction may commit offsets for a consumer that has been removed from its group.",
          "KIP-447", "exactly_once"},
@@ -178,9 +182,10 @@ const struct sim_planted_bug kafka_broker_bugs[KAFKA_BROKER_BUGS] = {
                                  "Only the last batch of a producer is recognised when it comes "
                                  "again, though five may be under way.",
                                  "KAFKA-5494", "no_duplicates"},
-    [KAFKA_M62_STALE_ANSWER] = {"M62_stale_answer_new_epoch",
-                                "A follower takes an answer to a fetch of an earlier leader epoch.",
-                                "KAFKA-18991", "high_watermark_safe"},
+    [KAFKA_M62_STALE_ANSWER_NEW_EPOCH] =
+        {"M62_stale_answer_new_epoch",
+         "A follower takes an answer to a fetch of an earlier leader epoch.", "KAFKA-18991",
+         "high_watermark_safe"},
 };
 
 const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
@@ -188,7 +193,7 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
         {"M15_last_replica_standing",
          "The last member of the ISR leads again after a power cut has shortened its log.",
          "KIP-966", "committed_kept"},
-    [KAFKA_M17_ELR_KEEPS_UNCLEAN] =
+    [KAFKA_M17_ELR_KEEP_UNCLEAN] =
         {"M17_elr_keep_unclean",
          "A broker stays an eligible leader replica after an unclean restart.", "KIP-966",
          "committed_kept"},
@@ -196,39 +201,42 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
                                      "During the migration, a new active controller assumes that "
                                      "ZooKeeper has all committed changes.",
                                      "KAFKA-15010", "dual_writes_match"},
-    [KAFKA_M32_NO_FSYNC] =
+    [KAFKA_M32_RAFT_NO_FSYNC] =
         {"M32_raft_no_fsync",
          "Controllers count records of the metadata log that are on no disk yet.", "KAFKA-10533",
          "metadata_agrees"},
-    [KAFKA_M33_LEADS_SAME_EPOCH] = {"M33_raft_releader_same_epoch",
-                                    "A leader of the quorum that restarts leads its old epoch "
-                                    "again, though it may have lost records that others fetched.",
-                                    "KAFKA-10527", "metadata_agrees"},
-    [KAFKA_M34_HW_OFF_BY_ONE] = {"M34_raft_hw_off_by_one",
-                                 "A leader of the quorum commits records of earlier epochs before "
-                                 "a majority has one of its own.",
-                                 "KAFKA-12619", "metadata_agrees"},
-    [KAFKA_M35_NO_CHECK_QUORUM] =
+    [KAFKA_M33_RAFT_RELEADER_SAME_EPOCH] =
+        {"M33_raft_releader_same_epoch",
+         "A leader of the quorum that restarts leads its old epoch "
+         "again, though it may have lost records that others fetched.",
+         "KAFKA-10527", "metadata_agrees"},
+    [KAFKA_M34_RAFT_HW_OFF_BY_ONE] =
+        {"M34_raft_hw_off_by_one",
+         "A leader of the quorum commits records of earlier epochs before "
+         "a majority has one of its own.",
+         "KAFKA-12619", "metadata_agrees"},
+    [KAFKA_M35_RAFT_NO_CHECK_QUORUM] =
         {"M35_raft_no_check_quorum",
          "An active controller that no majority follows any more does not resign.", "KAFKA-15489",
          "writable"},
-    [KAFKA_M36_NO_PRE_VOTE] = {"M36_raft_no_prevote",
-                               "A controller that is cut off raises its epoch, and deposes the "
-                               "leader whenever it returns.",
-                               "KIP-996", "writable"},
-    [KAFKA_M39_END_OFFSET_CHECK] =
+    [KAFKA_M36_RAFT_NO_PREVOTE] = {"M36_raft_no_prevote",
+                                   "A controller that is cut off raises its epoch, and deposes the "
+                                   "leader whenever it returns.",
+                                   "KIP-996", "writable"},
+    [KAFKA_M39_RAFT_END_OFFSET_CHECK] =
         {"M39_raft_end_offset_check",
          "The leader of the quorum fails when a voter has lost its disk.", "KAFKA-12181",
          "crash_free"},
-    [KAFKA_M42_OVERRIDES_DROPPED] = {"M42d_overrides_dropped",
-                                     "A change of the configuration drops the configs that a topic "
-                                     "had before, such as its min.insync.replicas.",
-                                     "KAFKA-9254", "acked_kept"},
+    [KAFKA_M42D_OVERRIDES_DROPPED] =
+        {"M42d_overrides_dropped",
+         "A change of the configuration drops the configs that a topic "
+         "had before, such as its min.insync.replicas.",
+         "KAFKA-9254", "acked_kept"},
     [KAFKA_M64_ELR_SURVIVES_MIN_ISR] =
         {"M64_elr_survives_min_isr",
          "Eligible leader replicas are kept when min.insync.replicas changes.", "KAFKA-16540",
          "acked_kept"},
-    [KAFKA_M69_REASSIGN_WAITS] =
+    [KAFKA_M69_REASSIGN_WAITS_FOR_SICK] =
         {"M69_reassign_waits_for_sick",
          "A reassignment waits for an old replica that was out of sync before it began.",
          "KAFKA-19975", "reassignments_end"},
@@ -237,27 +245,27 @@ const struct sim_planted_bug kafka_controller_bugs[KAFKA_CONTROLLER_BUGS] = {
          "A new active controller never fences a broker that it has "
          "not heard of.",
          "KAFKA-18138", "writable"},
-    [KAFKA_M68_BACKOFF_IN_STEP] =
+    [KAFKA_M68_RAFT_BACKOFF_IN_STEP] =
         {"M68_raft_backoff_in_step",
          "Candidates that split the vote wait equally long, and split it again.", "KAFKA-18345",
          "writable"},
 };
 
 const struct sim_planted_bug kafka_producer_bugs[KAFKA_PRODUCER_BUGS] = {
-    [KAFKA_M47_RETRY_REORDERS] = {"M47_retry_reorder",
-                                  "With one request in flight, a batch goes to a new leader while "
-                                  "the one before is unanswered.",
-                                  "KAFKA-3197", "in_order"},
-    [KAFKA_M49_RENUMBER_UNORDERED] = {"M49_seq_reassign_order",
+    [KAFKA_M47_RETRY_REORDER] = {"M47_retry_reorder",
+                                 "With one request in flight, a batch goes to a new leader while "
+                                 "the one before is unanswered.",
+                                 "KAFKA-3197", "in_order"},
+    [KAFKA_M49_SEQ_REASSIGN_ORDER] = {"M49_seq_reassign_order",
                                       "Batches get their new sequence numbers in the wrong order.",
                                       "KAFKA-8483", "in_order"},
-    [KAFKA_M51_IDEMPOTENCE_OFF] = {"M51_idempotence_silently_off",
-                                   "The default of enable.idempotence has no effect.",
-                                   "KAFKA-13598", "no_duplicates"},
+    [KAFKA_M51_IDEMPOTENCE_SILENTLY_OFF] = {"M51_idempotence_silently_off",
+                                            "The default of enable.idempotence has no effect.",
+                                            "KAFKA-13598", "no_duplicates"},
 };
 
 const struct sim_planted_bug kafka_consumer_bugs[KAFKA_CONSUMER_BUGS] = {
-    [KAFKA_M71_REVOKED_RECORDS] =
+    [KAFKA_M71_REVOKED_RECORDS_RETURNED] =
         {"M71_revoked_records_returned",
          "Polls return buffered records of a partition that has been revoked.", "KAFKA-20332",
          "one_owner"},

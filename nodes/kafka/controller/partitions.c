@@ -1,5 +1,5 @@
 /* The active controller elects the leaders of partitions, and changes their ISRs and replicas.
- * Operators ask for that with these messages, which have no answers:
+ * Operators ask for that with these messages, which only an inactive controller answers:
  *
  *     ElectLeaders                 broker 4 | enum kafka_election 4
  *     AlterPartitionReassignments  from broker 4 | to broker 4
@@ -40,8 +40,9 @@ void kafka_change_partition(struct kafka_controller *c, struct sim_env *env, uin
         .election = election == KAFKA_ELECT_ANY && unclean ? KAFKA_ELECT_UNCLEAN : election,
         .min_isr = kafka_effective_min_isr(&c->image, &partition),
         .elr = has_elr(c, env),
-        .missing_rules = ~c->rules | (uint64_t)kafka_has_bug(c->bugs, KAFKA_M69_REASSIGN_WAITS)
-                                         << KAFKA_RULE_LENIENT_REASSIGNMENT};
+        .missing_rules =
+            ~c->rules | (uint64_t)kafka_has_bug(c->bugs, KAFKA_M69_REASSIGN_WAITS_FOR_SICK)
+                            << KAFKA_RULE_LENIENT_REASSIGNMENT};
     if (kafka_elect(&partition, &how)) {
         kafka_write_partition(c, env, number, &partition);
     }
@@ -84,7 +85,7 @@ void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t
 {
     const kafka_set gone = kafka_bit((int32_t)broker);
     const kafka_set lost =
-        lossy && has_elr(c, env) && !kafka_has_bug(c->bugs, KAFKA_M17_ELR_KEEPS_UNCLEAN) ? gone : 0;
+        lossy && has_elr(c, env) && !kafka_has_bug(c->bugs, KAFKA_M17_ELR_KEEP_UNCLEAN) ? gone : 0;
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         const struct kafka_partition_info *p = &c->image.partitions[i];
         if ((p->isr & gone) || (p->elr & lost)) {

@@ -54,7 +54,7 @@ static void configure(struct kafka_controller *c, struct sim_env *env, uint32_t 
             kafka_topic_set(&topic, i, changes->configs[i]);
         }
     }
-    if (kafka_has_bug(c->bugs, KAFKA_M42_OVERRIDES_DROPPED)) {
+    if (kafka_has_bug(c->bugs, KAFKA_M42D_OVERRIDES_DROPPED)) {
         topic.own = changes->own;
     }
     inherit(&topic, env);

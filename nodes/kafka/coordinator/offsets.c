@@ -93,7 +93,7 @@ int kafka_offsets_commit(const struct kafka_context *x, struct kafka_group *g,
             kafka_sequence_of(&kafka_journal_replica(x)->log.producers, x->env, producer.id);
         if (known && producer.epoch < known->epoch) {
             error = KAFKA_INVALID_PRODUCER_EPOCH;
-        } else if (kafka_has_bug(x->b->bugs, KAFKA_M72_ZOMBIE_COMMITS)) {
+        } else if (kafka_has_bug(x->b->bugs, KAFKA_M72_ZOMBIE_COMMITS_OFFSETS)) {
             error = KAFKA_NONE;
         }
     }

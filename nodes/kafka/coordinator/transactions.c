@@ -6,7 +6,7 @@
 uint32_t kafka_transaction_version(const struct kafka_broker *b, const struct sim_env *env)
 {
     return sim_setting(env, KAFKA_SET_TXN_VERSION) < 2 ||
-                   kafka_has_bug(b->bugs, KAFKA_M43_DELAYED_END_TXN)
+                   kafka_has_bug(b->bugs, KAFKA_M43_DELAYED_ENDTXN)
                ? 1
                : 2;
 }
@@ -128,7 +128,7 @@ static void abort_if_late(const struct kafka_context *x, struct kafka_txn *t)
         t->begun_ns + t->timeout_ms * SIM_MS <= sim_wall_ns(x->env)) {
         struct kafka_transaction next = t->now;
         (void)kafka_txn_init(&next, -1); /* Fences its owner. */
-        if (kafka_has_bug(x->b->bugs, KAFKA_M44_ABORT_WITHOUT_BUMP)) {
+        if (kafka_has_bug(x->b->bugs, KAFKA_M44_TIMEOUT_ABORT_NO_BUMP)) {
             next.epoch = t->now.epoch;
         }
         if (change(x, t, &next, (struct kafka_in){0})) {

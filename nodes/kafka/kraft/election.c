@@ -65,7 +65,7 @@ static void ask_for_votes(struct kafka_quorum *q, struct sim_env *env)
 void kafka_quorum_campaign(struct kafka_quorum *q, struct sim_env *env)
 {
     if (!kafka_has_rule(q->config.rules, KAFKA_RULE_PRE_VOTE) ||
-        quorum_bug(q, KAFKA_M36_NO_PRE_VOTE)) {
+        quorum_bug(q, KAFKA_M36_RAFT_NO_PREVOTE)) {
         become_candidate(q, env);
         return;
     }

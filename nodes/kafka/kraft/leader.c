@@ -54,7 +54,7 @@ void kafka_quorum_advance(struct kafka_quorum *q, struct sim_env *env)
     }
     const int64_t hw = reached_by_majority(q, ends, count);
     /* Records of earlier epochs commit only with the first of this one (KAFKA-12619). */
-    if (hw > q->hw && hw > q->epoch_start - quorum_bug(q, KAFKA_M34_HW_OFF_BY_ONE)) {
+    if (hw > q->hw && hw > q->epoch_start - quorum_bug(q, KAFKA_M34_RAFT_HW_OFF_BY_ONE)) {
         kafka_quorum_commit(q, env, hw);
         kafka_quorum_answer_waits(q, env);
         if (!quorum_has_voter(q, q->self) && hw > q->voters.offset) {
@@ -68,7 +68,7 @@ void kafka_quorum_watch_majority(struct kafka_quorum *q, struct sim_env *env)
 {
     if (q->voters.places == kafka_bit((int32_t)q->self) ||
         !kafka_has_rule(q->config.rules, KAFKA_RULE_CHECK_QUORUM) ||
-        quorum_bug(q, KAFKA_M35_NO_CHECK_QUORUM)) {
+        quorum_bug(q, KAFKA_M35_RAFT_NO_CHECK_QUORUM)) {
         sim_timer_cancel(env, q->timers + KAFKA_TIMER_ROLE);
         return;
     }
@@ -229,7 +229,7 @@ static void note_progress(struct kafka_quorum *q, struct sim_env *env,
     if (!kafka_voters_contain(&q->voters, (uint32_t)fetch->replica, fetch->directory)) {
         return;
     }
-    if (fetch->offset < peer->end && quorum_bug(q, KAFKA_M39_END_OFFSET_CHECK)) {
+    if (fetch->offset < peer->end && quorum_bug(q, KAFKA_M39_RAFT_END_OFFSET_CHECK)) {
         sim_fail(env, "The end offset of a voter decreases from %lld to %lld", (long long)peer->end,
                  (long long)fetch->offset);
     }

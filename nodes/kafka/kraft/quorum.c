@@ -52,7 +52,7 @@ void kafka_quorum_set_election_timer(struct kafka_quorum *q, struct sim_env *env
 {
     const uint64_t least_ns = q->config.election_ns;
     const uint64_t random_ns = sim_random_between(env, least_ns, 2 * least_ns - 1);
-    const bool fixed = q->role == KAFKA_CANDIDATE && quorum_bug(q, KAFKA_M68_BACKOFF_IN_STEP);
+    const bool fixed = q->role == KAFKA_CANDIDATE && quorum_bug(q, KAFKA_M68_RAFT_BACKOFF_IN_STEP);
     quorum_timer(q, env, KAFKA_TIMER_ROLE, fixed ? 2 * least_ns : random_ns);
 }
 
@@ -286,7 +286,7 @@ void kafka_quorum_boot(struct kafka_quorum *q, struct sim_env *env,
     q->hw = q->log.start.offset;
     if (q->ballot.leader != (int32_t)q->self) {
         kafka_quorum_attach(q, env);
-    } else if (quorum_bug(q, KAFKA_M33_LEADS_SAME_EPOCH)) {
+    } else if (quorum_bug(q, KAFKA_M33_RAFT_RELEADER_SAME_EPOCH)) {
         kafka_quorum_lead(q, env);
     } else {
         /* It may have lost records that it once showed to others in this epoch (KAFKA-10527). */

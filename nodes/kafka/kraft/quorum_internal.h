@@ -38,7 +38,7 @@ static inline bool quorum_is_majority(const struct kafka_quorum *q, kafka_set pl
 /* The end of its own log, as far as it counts for a majority. */
 static inline int64_t quorum_own_end(const struct kafka_quorum *q)
 {
-    return quorum_bug(q, KAFKA_M32_NO_FSYNC) ? q->log.end : q->log.flushed;
+    return quorum_bug(q, KAFKA_M32_RAFT_NO_FSYNC) ? q->log.end : q->log.flushed;
 }
 
 typedef void kafka_quorum_step_fn(struct kafka_quorum *q, struct sim_env *env);

@@ -25,7 +25,7 @@ void kafka_zk_adopt(struct kafka_broker *b, struct sim_env *env, struct zk_bytes
     z->partitions[number].version = version;
     z->partitions[number].proposed = false;
     if (slot && slot->replica.role == KAFKA_FOLLOWER && state.leader == (int32_t)b->self &&
-        !z->client.connected && kafka_has_bug(b->bugs, KAFKA_M27_HALF_TRANSITION)) {
+        !z->client.connected && kafka_has_bug(b->bugs, KAFKA_M27_ZK_HALF_TRANSITION)) {
         slot->replica.leader_epoch = state.leader_epoch;
         slot->replica.partition_epoch = state.partition_epoch;
         return;

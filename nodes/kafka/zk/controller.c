@@ -36,7 +36,7 @@ void kafka_zk_reconcile(struct kafka_controller *core, struct sim_env *env)
 static kafka_set update_brokers(struct kafka_zk_controller *c, struct sim_env *env)
 {
     const bool sees_bounces = kafka_has_rule(c->core.rules, KAFKA_RULE_BROKER_EPOCH) &&
-                              !sim_bug(env, KAFKA_M25_BOUNCE_UNNOTICED);
+                              !sim_bug(env, KAFKA_M25_BOUNCED_BROKER_ABA);
     const kafka_set before = live_brokers(&c->core.image);
     for (int32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
         const struct kafka_zk_registration *r = &c->store.brokers[i];
@@ -185,7 +185,7 @@ static void release_answers(struct kafka_zk_controller *c, struct sim_env *env, 
 static void read_partitions(struct kafka_zk_controller *c, struct sim_env *env, kafka_set brokers)
 {
     kafka_zk_read_partitions(&c->store, env,
-                             sim_bug(env, KAFKA_M39_ELECTS_FROM_CACHE) ? 0 : brokers);
+                             sim_bug(env, KAFKA_M39Z_ELECTS_FROM_CACHED_ISR) ? 0 : brokers);
     c->stage = KAFKA_ZK_READING_PARTITIONS;
 }
 
@@ -279,7 +279,7 @@ void kafka_zk_controller_boot(struct kafka_zk_controller *c, struct sim_env *env
     /* In every release this controller raises the leader epoch when it shrinks an ISR itself. */
     c->core.rules = kafka_rules(sim_setting(env, KAFKA_SET_VERSION)) &
                     ~(UINT64_C(1) << KAFKA_RULE_SHRINK_KEEPS_EPOCH);
-    c->publisher.roles_first = sim_bug(env, KAFKA_M37_ROLES_BEFORE_METADATA);
+    c->publisher.roles_first = sim_bug(env, KAFKA_M37Z_LAI_BEFORE_UMR);
     kafka_zk_publisher_boot(&c->publisher, env);
 }
 
@@ -292,8 +292,8 @@ void kafka_zk_controller_reset(struct kafka_zk_controller *c, struct sim_env *en
     kafka_zk_publisher_reset(&c->publisher, env);
     kafka_zk_store_reset(&c->store, env, client, epoch);
     c->store.unfenced = !kafka_has_rule(c->core.rules, KAFKA_RULE_FENCED_ZK_WRITES) ||
-                        sim_bug(env, KAFKA_M22_UNFENCED_WRITE);
-    c->store.unconditional = sim_bug(env, KAFKA_M39_ELECTS_FROM_CACHE);
+                        sim_bug(env, KAFKA_M22_ZK_UNFENCED_CONTROLLER_WRITE);
+    c->store.unconditional = sim_bug(env, KAFKA_M39Z_ELECTS_FROM_CACHED_ISR);
     c->core.active = epoch > 0;
     c->stage = c->core.active ? KAFKA_ZK_LOADING : KAFKA_ZK_INACTIVE;
     if (c->core.active) {
@@ -306,7 +306,7 @@ void kafka_zk_controller_news(struct kafka_zk_controller *c, struct sim_env *env
                               const struct zk_news *news)
 {
     if (c->stage == KAFKA_ZK_LOADING && news->retried &&
-        sim_bug(env, KAFKA_M38_FAILS_WITHOUT_RESIGNING)) {
+        sim_bug(env, KAFKA_M38Z_CONTROLLER_WITHOUT_CONTROLLER)) {
         c->stage = KAFKA_ZK_INACTIVE;
     }
     kafka_zk_store_news(&c->store, env, news);

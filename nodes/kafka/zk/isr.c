@@ -105,7 +105,7 @@ void kafka_zk_isr_news(struct kafka_broker *b, struct sim_env *env, const struct
         } /* Else there is a new leader, and only the controller may say so. */
     } else if (news->error == ZK_OK) {
         isr_written(b, env, r, news->stat.version);
-    } else if (!kafka_has_bug(b->bugs, KAFKA_M23_CACHED_VERSION)) {
+    } else if (!kafka_has_bug(b->bugs, KAFKA_M23_ZK_CACHED_VERSION)) {
         /* The other version may be from its own first attempt (KAFKA-1382). */
         zk_client_request(
             &b->zk->client, env, kafka_zk_pack(KAFKA_ZK_READ_ISR, r->partition, 0),
