@@ -514,3 +514,15 @@ Test(cli, completes)
     EXPECT_EXIT(0, "completion fish", "sweep");
     EXPECT_EXIT(2, "completion csh");
 }
+
+Test(cli, a_record_that_is_corrupted_twice_stays_corrupt)
+{
+    EXPECT_EXIT(0, "run scenarios/bugs/swarm_corrupt_disks.json --seed 7004845");
+}
+
+Test(cli, a_stale_read_becomes_inevitable_too)
+{
+    EXPECT_EXIT(0,
+                "explain scenarios/raft/stale_leader_answers_reads.json --inevitable --branches 2",
+                "until their end", "100 %  (");
+}

@@ -29,6 +29,18 @@ static bool is_certain(const struct inevitable_point *point)
            (uint64_t)point->branches * INEVITABLE_CERTAIN_PPM;
 }
 
+uint64_t inevitable_until_ns(const struct inevitable_request *request)
+{
+    for (uint32_t i = 0; i < request->plan->check_count; i++) {
+        const struct sim_plan_check *c = &request->plan->checks[i];
+        const bool of_history = c->check > SIM_CHECK_CONVERGENCE && c->check < SIM_CHECK_COUNT;
+        if (of_history && sim_check_is_called(request->plan, c, request->check)) {
+            return SIM_NEVER;
+        }
+    }
+    return sim_add_sat(request->violated_ns, request->margin_ns);
+}
+
 /* Run the futures from the present point, and restore the world. */
 static void measure(struct search *s, struct inevitable_point *point)
 {
@@ -36,7 +48,7 @@ static void measure(struct search *s, struct inevitable_point *point)
         s->failed = true;
         return;
     }
-    const uint64_t until_ns = sim_add_sat(s->request->violated_ns, s->request->margin_ns);
+    const uint64_t until_ns = inevitable_until_ns(s->request);
     const char *hunted = s->runner->hunted;
     s->runner->hunted = s->request->check;
     for (uint32_t salt = 1; salt <= s->request->branches; salt++) {

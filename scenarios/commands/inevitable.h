@@ -23,6 +23,9 @@ struct inevitable_request {
     uint32_t branches;  /* Futures from each time. */
 };
 
+/* How far a future runs. SIM_NEVER: to its end, because only then is a history judged. */
+uint64_t inevitable_until_ns(const struct inevitable_request *request);
+
 struct inevitable_point {
     uint64_t at_ns;    /* Before the events of this time. */
     uint32_t branches; /* Futures that were run, */

@@ -50,10 +50,12 @@ void inevitable_print(const struct inevitable *inevitable, const struct inevitab
                       const struct explain *explain)
 {
     char when[32];
+    const bool whole = inevitable_until_ns(request) == SIM_NEVER;
     printf("\nWhen it became inevitable: of %" PRIu32 " other futures from each time, so many "
-           "violate %s until %s after it was\n  %12s  %12s\n",
-           request->branches, request->check, story_time(request->margin_ns, when), "at",
-           "before it");
+           "violate %s until %s%s\n  %12s  %12s\n",
+           request->branches, request->check,
+           whole ? "their end" : story_time(request->margin_ns, when), whole ? "" : " after it was",
+           "at", "before it");
     for (uint32_t i = 0; i < inevitable->point_count; i++) {
         if (!is_dull(inevitable, i)) {
             print_point(&inevitable->points[i], request->violated_ns);

@@ -132,8 +132,8 @@ static void rot(struct sim_disk *disk, struct disk_file *file, uint64_t position
     memcpy(rotten->bytes, blob->bytes, blob->size_bytes);
     const uint64_t bit = sim_mulhi64(which, (uint64_t)blob->size_bytes * 8);
     if (blob->whole) { /* A second flip could undo the first. */
-rotten->bytes[bit / 8] ^= (uint8_t)(1U << (bit % 8));
-}
+        rotten->bytes[bit / 8] ^= (uint8_t)(1U << (bit % 8));
+    }
     rotten->whole = false;
     if (both) {
         disk_image_put(disk->arena, &file->cached, position, rotten);
