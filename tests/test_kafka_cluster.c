@@ -159,8 +159,8 @@ Test(kafka_cluster, predicts_each_partition_as_a_full_run_leaves_it)
         free(described);
         scenario.plan.seed = seed;
         const uint32_t draw = sim_rng_u32(&rng);
-        (void)snprintf(steps, sizeof steps, "lose %u %u\ndestroy %u\nreplace all", draw % 6,
-                       draw / 6 % 6, draw / 36 % 6);
+        (void)snprintf(steps, sizeof steps, "lose %u %u\ndestroy %u\nreplace %u\nreturn all",
+                       draw % 6, draw / 6 % 6, draw / 36 % 6, draw / 36 % 6);
         struct cluster predicted = cluster_fork(&cluster);
         cr_assert(runbook_read(&runbook, &cluster, steps), "%s", cluster.problem);
         cr_assert(runbook_rehearse(&runbook, &cluster,
@@ -192,6 +192,25 @@ Test(kafka_cluster, finds_a_harmless_order_only_if_there_is_one)
         cr_expect_eq(runbook_harm(&runbook, &cluster) == 0, cases[i].avoidable, "%s",
                      cases[i].steps);
     }
+    release();
+}
+
+Test(kafka_cluster, sees_new_harm_although_a_worse_one_was_there_before)
+{
+    import(HEADER(2) PARTITION(0, HEALTHY) PARTITION(1, "none Replicas: 4 Isr: 4\n"), "kraft-4.x");
+    cr_assert(runbook_read(&runbook, &cluster, "return 4\nstop 1\nstop 2\nreturn 1\nreturn 2"));
+    cr_expect_gt(runbook_harm(&runbook, &cluster), 0);
+    cr_expect(runbook_reorder(&runbook, &cluster));
+    cr_expect_eq(runbook_harm(&runbook, &cluster), 0);
+    release();
+}
+
+Test(kafka_cluster, rolls_in_the_given_order_and_replaces_only_destroyed_brokers)
+{
+    import(HEADER(1) PARTITION(0, HEALTHY), "kraft-4.x");
+    cr_assert(runbook_read(&runbook, &cluster, "roll 3 1 2"));
+    cr_expect_arr_eq(runbook.steps[0].order, "\2\0\1", 3);
+    cr_expect(!runbook_read(&runbook, &cluster, "stop 1\nreplace 1"));
     release();
 }
 

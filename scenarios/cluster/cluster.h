@@ -35,6 +35,7 @@ struct cluster_topic {
 struct cluster_partition {
     uint32_t number; /* Within its topic. */
     struct kafka_partition_info info;
+    uint32_t initial;   /* Its enum cluster_service before any action. */
     kafka_set lagging;  /* Up but out of sync at the import. They are assumed to stay so. */
     kafka_set complete; /* Replicas with every acknowledged record; none: records are lost. */
 };
@@ -130,7 +131,7 @@ enum cluster_action {
     CLUSTER_LOSE,    /* A power cut. */
     CLUSTER_DESTROY, /* The same, and the disk is gone. */
     CLUSTER_RETURN,  /* Start brokers that are not destroyed. */
-    CLUSTER_REPLACE, /* Start brokers; destroyed ones with the same id and an empty disk. */
+    CLUSTER_REPLACE, /* Start destroyed brokers, with the same id and an empty disk. */
     CLUSTER_ACTIONS
 };
 
@@ -140,7 +141,7 @@ enum cluster_service {
     CLUSTER_OFFLINE, /* No leader. */
 };
 
-struct cluster_harm { /* Numbers of partitions, the worst kind first. */
+struct cluster_harm { /* Partitions that are worse than at first; the worst kind first. */
     uint32_t lossy;   /* They have lost acknowledged records. */
     bool no_quorum;   /* Not a number: the brokers that are down were half of the controllers. */
     uint32_t offline;

@@ -116,12 +116,15 @@ static bool load(struct cluster *c, struct scenario *scenario, const char *file,
     if (!cluster_from_scenario(c, scenario)) {
         return complain(c, file);
     }
-    const struct cluster_harm harm = cluster_harm(c);
+    uint32_t counts[CLUSTER_OFFLINE + 1] = {0};
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        counts[c->partitions[i].initial]++;
+    }
     printf("%u partitions of %u topics on %u brokers", c->partition_count, c->topic_count,
            c->broker_count);
-    if (cluster_harm_rank(harm) > 0) {
-        printf("; already %u without a leader, and %u that refuse writes", harm.offline,
-               harm.refusing);
+    if (counts[CLUSTER_SERVES] < c->partition_count) {
+        printf("; already %u without a leader, and %u that refuse writes", counts[CLUSTER_OFFLINE],
+               counts[CLUSTER_REFUSES]);
     }
     printf(". The numbers assume that the control plane keeps its majority.\n");
     return true;

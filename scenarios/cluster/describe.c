@@ -376,6 +376,9 @@ bool cluster_read_states(struct cluster *c, const char *text)
 {
     const bool good = cluster_each_line(c, text, read_state_line, NULL);
     infer_health(c);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        c->partitions[i].initial = cluster_service(c, i);
+    }
     return good;
 }
 

@@ -20,7 +20,7 @@ static uint32_t count_of(const struct cluster *c, const bool *marked)
     return count;
 }
 
-static const char *why_lost(enum cluster_action action)
+static const char *possible_causes(enum cluster_action action)
 {
     switch (action) {
     case CLUSTER_DESTROY:
@@ -79,7 +79,7 @@ static void print_step(void *context, const struct runbook_step *step,
     cluster_print_names(c, "no writes", result->refusing, r->all);
     cluster_print_names(c, "records lost", result->lossy, r->all);
     if (result->lost > 0) {
-        printf("        because %s\n", why_lost(step->action));
+        printf("        possible causes: %s\n", possible_causes(step->action));
     }
     cluster_print_names(c, "every replica destroyed, with all older records", r->gone, r->all);
     r->lost |= result->lost > 0;
@@ -103,7 +103,6 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rat
 {
     struct report report = {.all = all};
     const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
-    const uint64_t already = cluster_harm_rank(cluster_harm(c));
     const uint64_t given = runbook_harm(runbook, c);
     printf("The load is %" PRIu64
            " records a second with acks=all, from a minute before the first step on.\n\n",
@@ -111,15 +110,15 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rat
     if (!print_table(runbook, c, &rehearsal)) {
         return false;
     }
-    if (given <= already) {
-        printf("\nNo step stops a partition beyond its failover%s.\n",
+    if (given == 0) {
+        printf("\nBeyond failovers, no step leaves a partition worse than it is now%s.\n",
                report.lost ? ", but records are lost" : "");
         return true;
     }
     struct runbook reordered = *runbook;
     const bool exhaustive = runbook_reorder(&reordered, c);
     const uint64_t least = runbook_harm(&reordered, c);
-    if (least <= already) {
+    if (least == 0) {
         printf("\nThis order avoids the harm:\n");
         return print_table(&reordered, c, &rehearsal);
     }

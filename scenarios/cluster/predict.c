@@ -41,8 +41,8 @@ struct cluster_harm cluster_harm(const struct cluster *c)
     for (uint32_t i = 0; i < c->partition_count; i++) {
         const enum cluster_service service = cluster_service(c, i);
         harm.lossy += c->partitions[i].complete == 0;
-        harm.offline += service == CLUSTER_OFFLINE;
-        harm.refusing += service == CLUSTER_REFUSES;
+        harm.offline += service == CLUSTER_OFFLINE && service > c->partitions[i].initial;
+        harm.refusing += service == CLUSTER_REFUSES && service > c->partitions[i].initial;
     }
     return harm;
 }
@@ -135,7 +135,7 @@ kafka_set cluster_concerned(const struct cluster *c, enum cluster_action action,
     case CLUSTER_RETURN:
         return brokers & c->down & ~c->destroyed;
     case CLUSTER_REPLACE:
-        return brokers & c->down;
+        return brokers & c->destroyed;
     default:
         return brokers & ~c->down;
     }

@@ -13,7 +13,7 @@ static const char *const actions[CLUSTER_ACTIONS] = {
 
 /* ---- Reading ------------------------------------------------------------------------------- */
 
-static bool read_brokers(struct cluster *c, uint32_t line, char **rest, kafka_set *brokers)
+static bool read_brokers(struct cluster *c, uint32_t line, char **rest, struct runbook_step *step)
 {
     bool zones = false;
     for (const char *word; (word = strtok_r(NULL, BLANKS, rest)) != NULL;) {
@@ -41,9 +41,26 @@ static bool read_brokers(struct cluster *c, uint32_t line, char **rest, kafka_se
                 "there is no broker \"%.80s\"; expected ids such as %d, `zone NAME` or `all`", word,
                 c->brokers[0].id);
         }
-        *brokers |= found;
+        for (kafka_set left = found & ~step->brokers; left; left &= left - 1) {
+            step->order[kafka_set_size(step->brokers)] = (int8_t)__builtin_ctzll(left);
+            step->brokers |= left & -left;
+        }
     }
-    return *brokers || cluster_fail(c, line, "expected broker ids, `zone NAME` or `all`");
+    return step->brokers || cluster_fail(c, line, "expected broker ids, `zone NAME` or `all`");
+}
+
+static bool may_replace(struct cluster *c, uint32_t line, const struct runbook *before,
+                        kafka_set brokers)
+{
+    kafka_set destroyed = 0;
+    for (const struct runbook_step *s = before->steps; s < before->steps + before->count; s++) {
+        destroyed |= s->action == CLUSTER_DESTROY ? s->brokers : 0;
+        destroyed &= s->action == CLUSTER_REPLACE ? ~s->brokers : UINT64_MAX;
+    }
+    return !(brokers & ~destroyed) ||
+           cluster_fail(c, line,
+                        "broker %d still has its disk: `destroy` it first, or let it `return`",
+                        c->brokers[__builtin_ctzll(brokers & ~destroyed)].id);
 }
 
 static bool read_step(struct cluster *c, uint32_t line, char *text, void *context)
@@ -74,7 +91,9 @@ static bool read_step(struct cluster *c, uint32_t line, char *text, void *contex
     if (runbook->count == RUNBOOK_STEPS_MAX) {
         return cluster_fail(c, line, "a runbook has at most %d steps", RUNBOOK_STEPS_MAX);
     }
-    const bool good = read_brokers(c, line, &rest, &step.brokers);
+    const bool good =
+        read_brokers(c, line, &rest, &step) &&
+        (step.action != CLUSTER_REPLACE || may_replace(c, line, runbook, step.brokers));
     runbook->steps[runbook->count++] = step;
     return good;
 }
@@ -219,7 +238,7 @@ bool runbook_replace_at_once(struct runbook *changed, const struct runbook *runb
                 add_step(changed, c, CLUSTER_DESTROY, left & -left);
                 add_step(changed, c, CLUSTER_REPLACE, left & -left);
             }
-        } else if (s->action != CLUSTER_REPLACE || (s->brokers & ~destroyed)) {
+        } else if (s->action != CLUSTER_REPLACE) {
             changed->steps[changed->count++] = *s;
         }
     }

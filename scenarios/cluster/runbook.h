@@ -9,7 +9,8 @@
 struct runbook_step {
     enum cluster_action action;
     kafka_set brokers;
-    char text[28]; /* Its line, cut to fit. */
+    int8_t order[KAFKA_BROKERS_MAX]; /* Of a roll: their places, as its line names them. */
+    char text[28];                   /* Its line, cut to fit. */
 };
 
 struct runbook {

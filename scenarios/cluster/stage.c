@@ -185,9 +185,12 @@ static void add_steps(struct builder *b, const struct runbook *runbook)
             add_phase(b, &state, i, action, brokers);
             continue;
         }
-        for (kafka_set left = brokers; left; left &= left - 1) {
-            add_phase(b, &state, i, CLUSTER_STOP, left & -left);
-            add_phase(b, &state, i, CLUSTER_RETURN, left & -left);
+        for (uint32_t n = 0; n < kafka_set_size(runbook->steps[i].brokers); n++) {
+            const kafka_set broker = brokers & kafka_bit(runbook->steps[i].order[n]);
+            if (broker) {
+                add_phase(b, &state, i, CLUSTER_STOP, broker);
+                add_phase(b, &state, i, CLUSTER_RETURN, broker);
+            }
         }
     }
     free(state.partitions);

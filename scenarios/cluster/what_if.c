@@ -29,11 +29,6 @@ static struct loss *try_loss(const struct cluster *c, struct losses *losses, kaf
     struct cluster after = cluster_fork(c);
     loss->brokers = brokers;
     loss->harm = cluster_apply(&after, CLUSTER_LOSE, brokers);
-    loss->harm.offline = loss->harm.refusing = 0;
-    for (uint32_t i = 0; i < c->partition_count; i++) {
-        loss->harm.offline += falls_to(c, &after, i, CLUSTER_OFFLINE);
-        loss->harm.refusing += falls_to(c, &after, i, CLUSTER_REFUSES);
-    }
     free(after.partitions);
     return loss;
 }
