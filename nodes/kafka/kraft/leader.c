@@ -100,6 +100,8 @@ static struct kafka_metadata_answer validate(const struct kafka_quorum *q,
             fetch->epoch < q->ballot.epoch ? KAFKA_FENCED_LEADER_EPOCH : KAFKA_UNKNOWN_LEADER_EPOCH;
     } else if (q->role != KAFKA_QUORUM_LEADER) {
         answer.error = KAFKA_NOT_LEADER_OR_FOLLOWER;
+    } else if (fetch->last_epoch < 0 || fetch->last_epoch > q->ballot.epoch) {
+        answer.error = KAFKA_INVALID_REQUEST;
     } else if (fetch->offset < start.offset || fetch->last_epoch < start.epoch) {
         answer.needs_snapshot = true;
     } else if (fetch->offset > 0) {
