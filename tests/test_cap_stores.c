@@ -9,6 +9,7 @@
 #define SET "nodes[0].config."
 #define CLEAN "nodes[0].bugs=[]"
 #define LOST "no_lost_writes"
+#define FAULT(kind, of) "faults=[{\"at\": \"8s\", \"" kind "\": \"" of "\", \"for\": \"2s\"}]"
 #define ROWS(table) (sizeof table / sizeof *table)
 
 TestSuite(cap_stores, .timeout = 120);
@@ -116,6 +117,32 @@ Test(cap_stores, measure_what_can_be_derived_by_hand)
          SIM_PPM,
          SIM_PPM},
         {{CAP "quorums_that_miss.json", {SET "r=2", SET "w=2"}}, "t_visibility_p999", 0, 0},
+        /* Ten writes a second wait in the page cache for Cassandra's next sync. */
+        {{DYNAMO "no_repair.json", {SET "profile=cassandra_quorum", FAULT("crash", "db")}},
+         "acked_lost",
+         65,
+         80},
+        {{DYNAMO "no_repair.json", {SET "profile=cassandra_quorum", FAULT("kill", "db")}},
+         "acked_lost",
+         0,
+         0},
+        /* Only Redis lets an empty primary resume. */
+        {{PB "semi_sync_falls_back.json", {SET "profile=redis_sentinel", FAULT("wipe", "db1")}},
+         "acked_lost",
+         70,
+         80},
+        {{PB "semi_sync_falls_back.json", {SET "profile=mongodb_5", FAULT("wipe", "db1")}},
+         "acked_lost",
+         0,
+         0},
+        {{PB "semi_sync_falls_back.json", {SET "profile=patroni_strict", FAULT("wipe", "db1")}},
+         "acked_lost",
+         0,
+         0},
+        {{PB "semi_sync_falls_back.json", {SET "profile=vitess", FAULT("wipe", "db1")}},
+         "acked_lost",
+         0,
+         0},
         /* With dots, each of the two clients has one sibling. */
         {{DYNAMO "sibling_explosion.json", {SET "resolve=dotted"}}, "siblings_max", 2, 2},
     };
@@ -137,11 +164,39 @@ Test(cap_stores, raise_no_false_alarm_under_random_faults)
          {SET "resolve=version_vectors", SET "read_before_write=false"}},
         {DYNAMO "swarm_crdts.json"},
         {DYNAMO "swarm_atomic_register.json"},
+        {DYNAMO "swarm_atomic_register.json", {SET "n=0"}},
     };
     for (size_t i = 0; i < ROWS(rows); i++) {
         for (unsigned seed = 1; seed <= 20; seed++) {
             cr_expect(result_of(&rows[i], seed, NULL), "%s, seed %u", rows[i].file, seed);
         }
+    }
+}
+
+Test(cap_stores, leave_a_write_in_doubt_if_one_of_its_copies_was_accepted)
+{
+    const struct variant v = {"tests/stores/duplicate_request.json"};
+    for (unsigned seed = 1; seed <= 7; seed++) {
+        cr_expect_eq(result_of(&v, seed, "convergence"), SIM_HOLDS, "seed %u", seed);
+    }
+}
+
+Test(cap_stores, blame_the_key_that_is_wrong)
+{
+    static const struct {
+        struct variant variant;
+        const char *path;
+    } rows[] = {
+        {{DYNAMO "no_repair.json", {"nodes[0].count=13"}}, "$.nodes[0].count"},
+        {{DYNAMO "no_repair.json", {"clients[0].operations.cas=1"}}, "$.clients"},
+        {{PB "semi_sync_falls_back.json", {SET "mode=sync", "nodes[0].count=1", "faults=[]"}},
+         "$.nodes[0].config.mode"},
+    };
+    for (size_t i = 0; i < ROWS(rows); i++) {
+        struct scenario s;
+        cr_assert_neq(load_variant(&s, &rows[i].variant), SIM_OK);
+        cr_expect_str_eq(s.errors[0].path, rows[i].path);
+        scenario_release(&s);
     }
 }
 
@@ -167,6 +222,30 @@ Test(cap_stores, refuse_bad_input_or_say_what_it_means)
         {{PB "semi_sync_falls_back.json", {SET "acknowledgements=3"}}, true, "fewer backups"},
         {{PB "semi_sync_falls_back.json", {SET "quorum=4"}}, true, "can never be reached"},
         {{PB "semi_sync_falls_back.json", {SET "mode=sync"}}, false, "writes stop"},
+        {{PB "semi_sync_falls_back.json", {SET "acknowledgements=2", SET "archive_interval=1h"}},
+         false,
+         "until the archive"},
+        {{PB "semi_sync_falls_back.json",
+          {SET "profile=none", "nodes[0].count=1", "faults=[]", SET "archive_interval=1h"}},
+         true,
+         "both primary and archive"},
+        {{PB "semi_sync_falls_back.json",
+          {SET "min_replicas_to_write=1", SET "min_replicas_max_lag=1ms"}},
+         false,
+         "below heartbeat_interval"},
+        {{PB "semi_sync_falls_back.json", {SET "profile=redis_sentinel", FAULT("crash", "db")}},
+         false,
+         "Redis loses more"},
+        {{DYNAMO "no_repair.json", {SET "fsync=never"}}, false, "nothing to disk"},
+        {{"scenarios/consensus/swarm_multi_paxos.json", {SET "phase1_quorum=1"}},
+         false,
+         ".phase1_quorum:"},
+        {{CAP "monitor_promotes_old_one_lives.json",
+          {"topology.regions=aws-2020",
+           "topology.zones={\"minority\": \"eu-west-2\", \"majority\": \"us-east-2\"}",
+           "topology.links=[{\"jitter\": \"0%\"}]"}},
+         false,
+         "removes all distance"},
     };
     for (size_t i = 0; i < ROWS(rows); i++) {
         struct scenario s;

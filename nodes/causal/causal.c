@@ -184,7 +184,7 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
 {
     store_review(plan, group, r);
     if (store_is_asked(plan, group, SIM_CAS) || store_is_asked(plan, group, SIM_TXN)) {
-        r->refuse(r, settings[0].name,
+        r->refuse(r, "clients",
                   "cas and txn need consensus, which a causal store lacks; give its clients "
                   "\"operations\": {\"read\": 1, \"write\": 1}");
     }

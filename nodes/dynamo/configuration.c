@@ -25,6 +25,7 @@ static const struct store_default defaults[] = {
     {CASSANDRA | PBS, DYNAMO_SLOPPY, false},
     {CASSANDRA, DYNAMO_READ_REPAIR, DYNAMO_REPAIR_BLOCKING},
     {CASSANDRA, DYNAMO_FSYNC, DYNAMO_AFTER_ACK},
+    {CASSANDRA, DYNAMO_FSYNC_INTERVAL, 10 * SIM_S},
     {CASSANDRA, DYNAMO_HINT_WINDOW, 3 * 3600 * SIM_S},
     {CASSANDRA | PBS, DYNAMO_EXCHANGE_INTERVAL, 0},
     {ONE | PBS, DYNAMO_R, 1},
@@ -43,8 +44,8 @@ static struct sim_value standard(const struct sim_plan_node *node, uint32_t sett
 {
     const int64_t n = node->settings[DYNAMO_N].low;
     struct sim_value value = node->kind->settings[setting].standard;
-    if ((setting == DYNAMO_R || setting == DYNAMO_W) && n > 0) {
-        value.low = value.high = n / 2 + 1;
+    if (setting == DYNAMO_R || setting == DYNAMO_W) {
+        value.low = value.high = n > 0 ? dynamo_quorum(0, n) : 0;
     } else if (setting == DYNAMO_READ_BEFORE_WRITE) {
         value.low = value.high = node->settings[DYNAMO_RESOLVE].low != DYNAMO_LWW;
     }
@@ -76,7 +77,7 @@ static void review_quorums(const struct sim_plan_node *node, int64_t size,
     if (v[DYNAMO_HOME_R].low + v[DYNAMO_HOME_W].low > n) {
         return;
     }
-    if (v[DYNAMO_R].low + v[DYNAMO_W].low <= n) {
+    if (dynamo_quorum(v[DYNAMO_R].low, n) + dynamo_quorum(v[DYNAMO_W].low, n) <= n) {
         review->warn(review, "r", "r + w <= n, so a read may miss an acknowledged write");
     } else if (v[DYNAMO_SLOPPY].low && size > n) {
         review->warn(
@@ -90,7 +91,7 @@ static void review_operations(const struct sim_plan *plan, uint32_t group,
 {
     if (store_is_asked(plan, group, SIM_CAS) || store_is_asked(plan, group, SIM_TXN)) {
         review->refuse(
-            review, "resolve",
+            review, "clients",
             "clients ask for cas or txn, which need consensus; give them other \"operations\"");
     }
     if (store_is_asked(plan, group, DYNAMO_DELETE) && store_is_asked(plan, group, SIM_READ)) {
@@ -117,6 +118,11 @@ static void review_group(const struct sim_plan *plan, uint32_t group, struct sim
     if (v[DYNAMO_SLOPPY].low && v[DYNAMO_HANDOFF_INTERVAL].low == 0) {
         review->refuse(review, "handoff_interval",
                        "without handoff, writes never leave their fallbacks; set sloppy to false");
+    }
+    if (v[DYNAMO_FSYNC].low == DYNAMO_IN_MEMORY && store_has_crash(plan)) {
+        review->warn(review, "fsync",
+                     "replicas write nothing to disk, so a crash loses all their data although it "
+                     "counts no unsynced writes");
     }
     if (v[DYNAMO_GOSSIP_INTERVAL].low >= v[DYNAMO_SUSPECT_AFTER].low) {
         review->warn(review, "suspect_after",

@@ -25,7 +25,8 @@ static uint32_t find_request(const struct dynamo *d, uint64_t id)
 static bool is_quorum(const struct dynamo *d, uint64_t key, uint32_t replicas, bool of_write)
 {
     const uint64_t homes = dynamo_setting(d, of_write ? DYNAMO_HOME_W : DYNAMO_HOME_R);
-    return store_count(replicas) >= dynamo_setting(d, of_write ? DYNAMO_W : DYNAMO_R) &&
+    const int64_t wanted = sim_setting(d->store.env, of_write ? DYNAMO_W : DYNAMO_R);
+    return store_count(replicas) >= dynamo_quorum(wanted, d->n) &&
            (homes == 0 || store_count(replicas & dynamo_homes(d, key)) >= homes);
 }
 

@@ -51,6 +51,8 @@ static void init(void *state)
 static void start_timers(struct dynamo *d)
 {
     struct sim_env *env = d->store.env;
+    const bool after_ack = dynamo_setting(d, DYNAMO_FSYNC) == DYNAMO_AFTER_ACK;
+    d->store.sync_interval_ns = after_ack ? dynamo_setting(d, DYNAMO_FSYNC_INTERVAL) : 0;
     for (uint32_t timer = DYNAMO_TIMER_GOSSIP; timer <= DYNAMO_TIMER_EXCHANGE; timer++) {
         const uint64_t interval_ns = dynamo_setting(d, periodic[timer].interval);
         if (interval_ns > 0) {
@@ -149,7 +151,8 @@ static const struct sim_planted_bug bugs[] = {
 
 const struct sim_node_kind dynamo_kind = {
     .name = "dynamo",
-    .summary = "A leaderless store with tunable quorums, like Dynamo, Riak and Cassandra.",
+    .summary = "A leaderless store with tunable quorums, like Dynamo, Riak and Cassandra. It "
+               "refuses cas and txn.",
     .state_bytes = sizeof(struct dynamo),
     .event = on_event,
     .timer_names = STORE_NAMES("requests", "gossip", "handoff", "exchange"),

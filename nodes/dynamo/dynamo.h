@@ -14,6 +14,13 @@ enum dynamo_setting {
     DYNAMO_SETTING_COUNT
 };
 enum dynamo_fsync { DYNAMO_BEFORE_ACK, DYNAMO_AFTER_ACK, DYNAMO_IN_MEMORY };
+
+/* The number of replicas that a value of the setting r or w stands for. */
+static inline int64_t dynamo_quorum(int64_t setting, int64_t n)
+{
+    return setting ? setting : n / 2 + 1;
+}
+
 enum dynamo_stamps { DYNAMO_WALL, DYNAMO_HYBRID };
 enum dynamo_repair { DYNAMO_REPAIR_OFF, DYNAMO_REPAIR_AFTER, DYNAMO_REPAIR_BLOCKING };
 enum dynamo_bug { DYNAMO_ACTOR_REUSED, DYNAMO_HINT_DROPPED_WHEN_SENT };

@@ -214,8 +214,7 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
 {
     store_review(plan, group, r);
     if (store_is_asked(plan, group, SIM_TXN)) {
-        r->refuse(r, settings[0].name,
-                  "a command of epaxos has one key, so its clients cannot use txn");
+        r->refuse(r, "clients", "a command of epaxos has one key, so its clients cannot use txn");
     }
 }
 

@@ -57,7 +57,7 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
                        "quorums of %u and %u among %u nodes need not intersect, so a new leader "
                        "may overwrite chosen values; a phase1_quorum of %u is safe",
                        q1, q2, size, size - q2 + 1);
-        r->warn(r, settings[PHASE2_QUORUM].name, text);
+        r->warn(r, settings[q1 < q2 ? PHASE1_QUORUM : PHASE2_QUORUM].name, text);
     }
 }
 

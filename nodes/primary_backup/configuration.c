@@ -53,12 +53,17 @@ static void review_replication(const struct sim_value *v, int64_t backups,
     const int64_t mode = v[PB_MODE].low;
     if ((mode == PB_SEMI_SYNC && v[PB_ACKNOWLEDGEMENTS].low > backups) ||
         (mode == PB_SYNC && backups == 0)) {
-        review->refuse(review, "acknowledgements",
+        review->refuse(review, mode == PB_SYNC ? "mode" : "acknowledgements",
                        "the group has fewer backups than a write waits for");
     }
     if (v[PB_MIN_REPLICAS].low > backups) {
         review->refuse(review, "min_replicas_to_write",
                        "the group has fewer backups, so every write would be refused");
+    }
+    if (v[PB_MIN_REPLICAS].low > 0 && v[PB_MAX_LAG].low < v[PB_HEARTBEAT].low) {
+        review->warn(review, "min_replicas_max_lag",
+                     "it is below heartbeat_interval, so writes are refused although the backups "
+                     "are healthy");
     }
     if (mode == PB_SYNC && v[PB_FAILOVER].low != PB_BY_LEASE) {
         review->warn(review, "mode",
@@ -69,6 +74,20 @@ static void review_replication(const struct sim_value *v, int64_t backups,
         review->warn(review, "promotion",
                      "in the mode async only the primary has every write, so a failover waits for "
                      "all servers");
+    }
+}
+
+static void review_archive(const struct sim_value *v, int64_t backups, struct sim_review *review)
+{
+    const int64_t awaited[] = {[PB_SEMI_SYNC] = v[PB_ACKNOWLEDGEMENTS].low,
+                               [PB_MAJORITY] = (backups + 1) / 2,
+                               [PB_SYNC] = backups};
+    if (backups == 0) {
+        review->refuse(review, "archive_interval",
+                       "the only server cannot be both primary and archive");
+    } else if (awaited[v[PB_MODE].low] == backups) {
+        review->warn(review, "archive_interval",
+                     "writes wait for all backups, so they stall until the archive gets its copy");
     }
 }
 
@@ -105,6 +124,14 @@ static void review_group(const struct sim_plan *plan, uint32_t group, struct sim
         return;
     }
     review_replication(node->settings, plan->groups[group].node_count - 1, review);
+    if (store_has_crash(plan) && 1 << node->settings[PB_PROFILE].low == REDIS) {
+        review->warn(review, "profile",
+                     "this model syncs every write (appendfsync always); with its defaults Redis "
+                     "loses more in a crash");
+    }
+    if (node->settings[PB_ARCHIVE_INTERVAL].low > 0) {
+        review_archive(node->settings, plan->groups[group].node_count - 1, review);
+    }
     if (node->settings[PB_FAILOVER].low != PB_MANUAL) {
         review_failover(node->settings, plan->groups[other].node_count, review);
     }

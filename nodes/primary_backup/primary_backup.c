@@ -95,7 +95,15 @@ static void start_monitor(void *state)
     }
 }
 
-/* A restarted primary resumes its role, unless that needs a lease. */
+/* The group is founded at time 0. Later, a primary that restarts must be elected again if it needs
+ * a lease, or if it has lost its log and promotions need a quorum. */
+static bool needs_election(const struct pb *p)
+{
+    const bool by_quorum = p->monitors.size > 0 && pb_setting(p, PB_PROMOTION) == PB_OF_QUORUM;
+    return p->last_index > 0 ? pb_uses_lease(p)
+                             : pb_now_ns(p) > 0 && (pb_uses_lease(p) || by_quorum);
+}
+
 static void start_server(void *state)
 {
     struct pb *p = state;
@@ -103,7 +111,7 @@ static void start_server(void *state)
     if (p->known_primary != p->store.self) {
         return;
     }
-    if (pb_uses_lease(p) && p->last_index > 0) {
+    if (needs_election(p)) {
         pb_set_epoch(p, p->epoch, SIM_NOBODY);
     } else {
         pb_become_primary(p, p->epoch, (1U << p->servers.size) - 1);

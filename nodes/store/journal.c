@@ -92,19 +92,36 @@ void journal_synced(struct store *s, const struct store_handlers *handlers,
     }
 }
 
-/* Write all unsynced records. A failed sync may have dropped some that were written before. */
-static bool write_records(struct store *s)
+/* Write the unsynced records from position `first` on. */
+static bool write_records(struct store *s, uint64_t first)
 {
     if (!s->started) {
         sim_disk_truncate(s->env, JOURNAL_FILE, s->appended); /* Drop a torn tail. */
     }
     for (const struct store_held *held = s->first_held; held; held = held->next) {
-        if (held->to == TO_DISK &&
+        if (held->to == TO_DISK && held->needs > first &&
             sim_disk_write(s->env, JOURNAL_FILE, held->needs - 1, held->bytes, held->size_bytes,
                            (struct sim_label){0}) != SIM_OK) {
             return false;
         }
     }
+    s->written = s->appended;
+    return true;
+}
+
+/* Between periodic syncs records go to the page cache, which survives a kill but not a crash. */
+static bool defers_sync(struct store *s)
+{
+    const uint64_t now_ns = sim_monotonic_ns(s->env);
+    if (now_ns >= s->next_sync_ns) {
+        s->next_sync_ns = now_ns + s->sync_interval_ns;
+        sim_timer_cancel(s->env, s->retry_timer);
+        return false;
+    }
+    if (s->written < s->appended) {
+        (void)write_records(s, s->written);
+    }
+    sim_timer_set(s->env, s->retry_timer, s->next_sync_ns - now_ns);
     return true;
 }
 
@@ -125,8 +142,11 @@ void journal_flush(struct store *s, const struct store_handlers *handlers)
     if (s->syncing || (s->started && s->synced == s->appended)) {
         return;
     }
+    if (s->sync_interval_ns > 0 && defers_sync(s)) {
+        return;
+    }
     s->syncing = true;
-    if (write_records(s)) {
+    if (write_records(s, 0)) { /* A failed sync may have dropped what was written before. */
         sim_disk_sync(s->env, s->appended);
     } else {
         sim_timer_set(s->env, s->retry_timer, RETRY_NS);

@@ -49,6 +49,15 @@ bool store_is_asked(const struct sim_plan *plan, uint32_t group, uint32_t functi
     return asked;
 }
 
+bool store_has_crash(const struct sim_plan *plan)
+{
+    bool crashes = false;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        crashes |= plan->faults[i].kind == SIM_FAULT_CRASH;
+    }
+    return crashes;
+}
+
 void store_review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     if (plan->groups[group].node_count > STORE_NODES_MAX) {
@@ -56,7 +65,7 @@ void store_review(const struct sim_plan *plan, uint32_t group, struct sim_review
         (void)snprintf(text, sizeof text,
                        "this group has %u nodes; expected at most %d of this kind",
                        plan->groups[group].node_count, STORE_NODES_MAX);
-        review->refuse(review, sim_group_node(plan, group)->kind->settings[0].name, text);
+        review->refuse(review, "count", text);
     }
 }
 

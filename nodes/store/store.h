@@ -47,8 +47,11 @@ struct store {
     uint32_t packet_words;
     struct store_held *first_held; /* Unsynced records and the messages behind them, in order. */
     struct store_held *last_held;
-    uint64_t synced;   /* Number of durable records. */
-    uint64_t appended; /* Number of all records. */
+    uint64_t synced;           /* Number of durable records. */
+    uint64_t appended;         /* Number of all records. */
+    uint64_t written;          /* Number of records that are at least in the page cache. */
+    uint64_t sync_interval_ns; /* The least time between two syncs; a kind may set it. */
+    uint64_t next_sync_ns;
     bool syncing;
     uint32_t retry_timer;
 };
@@ -103,6 +106,8 @@ void store_review(const struct sim_plan *plan, uint32_t group, struct sim_review
 extern const struct sim_configuration store_configuration;
 /* Does a workload or script ask the group for this function? */
 bool store_is_asked(const struct sim_plan *plan, uint32_t group, uint32_t function);
+/* Do the scenario's "faults" include a crash? */
+bool store_has_crash(const struct sim_plan *plan);
 
 /* Equal operations have equal digests. */
 uint64_t store_digest(const struct sim_operation *operation);

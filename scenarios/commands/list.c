@@ -17,6 +17,7 @@
 #include "scenarios/format/scenario.h"
 #include "scenarios/format/schema.h"
 #include "scenarios/format/suggest.h"
+#include "scenarios/format/units.h"
 #include "scenarios/format/write_internal.h"
 #include "sim/consistency/models.h"
 #include "sim/plan/configuration.h"
@@ -124,14 +125,20 @@ static void put_value(const struct sim_setting *setting, char *text, size_t size
     case SIM_SETTING_BOOL:
         (void)snprintf(text, size, "%s", v.low ? "true" : "false");
         break;
-    case SIM_SETTING_CHOICE:
-        (void)snprintf(text, size, "%s", setting->choices[v.low]);
+    case SIM_SETTING_CHOICE: {
+        size_t at = (size_t)snprintf(text, size, "%s", setting->choices[v.low]);
+        for (size_t i = 0; setting->choices[i] && at < size; i++) {
+            at += (size_t)snprintf(text + at, size - at, "%s%s", i ? ", " : "; one of ",
+                                   setting->choices[i]);
+        }
         break;
+    }
     case SIM_SETTING_DURATION:
-        (void)snprintf(text, size, "%gms", (double)v.low / 1e6);
+        (void)snprintf(text, size, "%s", units_format((uint64_t)v.low, UNITS_DURATION).text);
         break;
     case SIM_SETTING_DURATION_RANGE:
-        (void)snprintf(text, size, "%gms..%gms", (double)v.low / 1e6, (double)v.high / 1e6);
+        (void)snprintf(text, size, "%s..%s", units_format((uint64_t)v.low, UNITS_DURATION).text,
+                       units_format((uint64_t)v.high, UNITS_DURATION).text);
         break;
     case SIM_SETTING_SIZE:
         (void)snprintf(text, size, "%" PRId64 " bytes", v.low);
@@ -195,14 +202,14 @@ static void list_kind(struct listing *listing, const struct sim_node_kind *kind)
 {
     put_row(listing, kind->name, kind->summary);
     listing->head = "Settings (in a group's \"config\")";
-    if (kind->configuration) {
+    if (kind->configuration && kind->configuration->file_key) {
         put_row(
             listing, kind->configuration->file_key,
             "a file of such settings, relative to the scenario; keys beside it take precedence");
     }
     for (uint32_t i = 0; i < kind->setting_count; i++) {
-        char standard[64];
-        char words[400];
+        char standard[512];
+        char words[1024];
         put_value(&kind->settings[i], standard, sizeof standard);
         (void)snprintf(words, sizeof words, "%s (standard: %s)", kind->settings[i].summary,
                        standard);

@@ -303,13 +303,20 @@ static struct json_at giver_of(const struct product *p, const char *setting)
     return json_element(&p->nodes, cJSON_GetArrayItem(p->nodes.json, (int)giver), giver);
 }
 
-/* Groups that share a configuration have the same objections; each is reported once. */
+/* Groups that share a configuration have the same objections; each is reported once. Instead of a
+ * setting, a kind may blame the group's "count" or the scenario's "clients". */
 static void refuse(struct sim_review *review, const char *setting, const char *message)
 {
     const struct product *p = (const struct product *)review;
     const struct json_at group = giver_of(p, setting);
     const struct json_at config = json_member(&group, "config");
-    const struct json_at at = json_member(&config, setting);
+    const struct json_at *parent = &config;
+    if (strcmp(setting, "count") == 0) {
+        parent = &group;
+    } else if (strcmp(setting, "clients") == 0) {
+        parent = p->nodes.parent;
+    }
+    const struct json_at at = json_member(parent, setting);
     for (size_t i = 0; i < p->l->scenario->error_count; i++) {
         if (strstr(p->l->scenario->errors[i].message, message)) {
             return;

@@ -229,6 +229,20 @@ static struct sim_link_rule *add_rule(struct load *l, const struct json_at *at)
                        sizeof *plan->links);
 }
 
+static void review_jitter(struct load *l, const struct json_at *rule,
+                          const struct sim_link_change *change)
+{
+    static const struct sim_dist zero;
+    const struct json_at at = json_member(rule, "jitter");
+    if (at.json && l->plan->region_count > 1 && sim_dist_equal(&change->knobs.jitter, &zero)) {
+        char path[200];
+        json_path(&at, path, sizeof path);
+        load_warning(l, path,
+                     "jitter multiplies the delay between regions, so 0% removes all distance; "
+                     "\"100%\" means no jitter");
+    }
+}
+
 static void load_rule(struct load *l, const struct json_at *at)
 {
     struct sim_link_rule rule = {.both_ways = true};
@@ -239,6 +253,7 @@ static void load_rule(struct load *l, const struct json_at *at)
     load_ends(l, at, LOAD_STATIC, &rule.from, &rule.to, &one_way);
     rule.both_ways = !one_way;
     load_link_knobs(l, at, &rule.change);
+    review_jitter(l, at, &rule.change);
     struct sim_link_rule *new_rule = add_rule(l, at);
     if (new_rule) {
         *new_rule = rule;
