@@ -80,6 +80,8 @@ Test(cli_stop, ends_any_command_with_what_it_found)
         {"run " LONG, "Stopped by"},
         {"run " LONG "--json", "\"stopped\":\ttrue"},
         {"sweep " LONG "--seeds 1..9", "Stopped: 0 seeds"},
+        {"sweep " LONG "--seeds 1..9", "No seed ran to its end"},
+        {"lab " LONG "--seeds 1..9 --set report=violations --vary settle=5s,6s", "not run"},
         {"shrink " VIOLATED "--budget 100000000000 --out $D/min.json", "; stopped"},
         {"explain " VIOLATED "--inevitable --branches 90000", "Stopped before all times"},
         {"check $D/easy.edn $D/hard.edn --budget 100000000000 --memory 4000", "1 of 2 files"},

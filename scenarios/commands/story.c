@@ -114,6 +114,18 @@ static bool tell_fault(struct story *story, const struct sim_record *r, char *wo
     return true;
 }
 
+/* A check of the history finds its violation only at the end of the run. */
+static void tell_violation(const struct story *story, const struct sim_record *r, char *words,
+                           size_t size)
+{
+    const struct sim_check_state *state = sim_world_check(*story->world, (uint32_t)r->b, r->detail);
+    const bool earlier = state && state->violated && state->at_ns < r->time_ns;
+    char text[32];
+    (void)snprintf(words, size, "%s is violated%s%s",
+                   sim_check_name(story->plan, (uint32_t)r->b, r->detail).text,
+                   earlier ? " by what happened at " : "", earlier ? story_time(state->at_ns, text) : "");
+}
+
 /* The words for a record; false if it does not belong in a short story. */
 static bool tell(struct story *story, const struct sim_record *r, char *words, size_t size)
 {
@@ -140,8 +152,7 @@ static bool tell(struct story *story, const struct sim_record *r, char *words, s
     case SIM_REC_FAULT:
         return tell_fault(story, r, words, size);
     case SIM_REC_VIOLATION:
-        (void)snprintf(words, size, "%s is violated",
-                       sim_check_name(story->plan, (uint32_t)r->b, r->detail).text);
+        tell_violation(story, r, words, size);
         return true;
     default:
         return false;

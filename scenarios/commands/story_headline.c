@@ -4,6 +4,7 @@
 
 #include "scenarios/commands/printer.h"
 #include "scenarios/commands/story.h"
+#include "sim/check/figure.h"
 
 /* An outage for the clients of a group, or for those of one zone or workload. */
 struct spell {
@@ -85,6 +86,51 @@ static bool is_told_by_zone(const struct sim_world *world, const struct spell *s
     return is_alike(spell, &of_zone);
 }
 
+/* The name of a workload that was served without an outage while another one had the outages of
+ * `all`; else NULL. These are then only the pauses between its operations, and the group is up. */
+static const char *spared_workload(const struct sim_world *world, const struct spell *all)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    const char *spared = NULL;
+    bool explained = false;
+    for (uint32_t i = 0; all->count > 0 && i < plan->workload_count; i++) {
+        const struct sim_workload *w = &plan->workloads[i];
+        const struct spell own =
+            spell_of(world, all->group, (struct sim_place){SIM_OF_WORKLOAD, i}, all->reads);
+        explained |= own.total_ns >= all->total_ns;
+        if (w->target_group == all->group && own.count == 0 && !w->scripted && !w->operations &&
+            w->start_ns <= all->first_ns && w->stop_ns > all->longest.from_ns) {
+            char name[SIM_NAME_MAX + 32];
+            (void)snprintf(name, sizeof name, "workload:%s.%s_success", w->name,
+                           all->reads ? "read" : "write");
+            const struct sim_found success = sim_figure_named(world, name);
+            spared = success.name && success.value == SIM_PPM ? w->name : spared;
+        }
+    }
+    return explained ? spared : NULL;
+}
+
+/* Outages begin and end with operations, so the reader must know if clients stop early. */
+static void print_active_time(const struct sim_plan *plan, uint32_t group, void *stream)
+{
+    uint64_t start_ns = SIM_NEVER;
+    uint64_t stop_ns = 0;
+    for (uint32_t i = 0; i < plan->workload_count; i++) {
+        const struct sim_workload *w = &plan->workloads[i];
+        if (w->target_group == group) {
+            start_ns = w->start_ns < start_ns ? w->start_ns : start_ns;
+            stop_ns = w->stop_ns > stop_ns ? w->stop_ns : stop_ns;
+        }
+    }
+    if (start_ns < stop_ns && stop_ns < plan->duration_ns) {
+        char text[2][32];
+        fprintf(stream,
+                "These clients work only from %s to %s; an outage can include the idle time until "
+                "their next answer.\n",
+                story_time(start_ns, text[0]), story_time(stop_ns, text[1]));
+    }
+}
+
 /* Print the outages of some clients that differ from those of all clients of the group, and those
  * of reads only if they differ from those of writes. Returns whether there are outages. */
 static bool print_clients(const struct sim_world *world, uint32_t group, struct sim_place clients,
@@ -96,7 +142,8 @@ static bool print_clients(const struct sim_world *world, uint32_t group, struct 
         const struct spell *spell = &own[reads];
         const struct spell all =
             spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, reads);
-        const bool told = (clients.scope != SIM_OF_GROUP && is_alike(spell, &all)) ||
+        const bool partial = spell->count > 0 && spared_workload(world, &all);
+        const bool told = (clients.scope == SIM_OF_GROUP ? partial : !partial && is_alike(spell, &all)) ||
                           (reads && is_alike(spell, &own[0])) || is_told_by_zone(world, spell);
         if (spell->count > 0 && !told) {
             print_spell(world, spell, stream);
@@ -113,6 +160,14 @@ static bool print_group(const struct sim_world *world, uint32_t group, void *str
         for (struct sim_place place = {scope, 0}; sim_place_name(plan, place); place.index++) {
             any |= print_clients(world, group, place, stream);
         }
+    }
+    const struct spell writes = spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, false);
+    const char *spared = spared_workload(world, &writes);
+    if (spared) {
+        fprintf(stream, "Every write of workload %s was answered, without an outage.\n", spared);
+    }
+    if (any) {
+        print_active_time(plan, group, stream);
     }
     return any;
 }
@@ -144,8 +199,11 @@ void story_headline(const struct sim_world *world, void *stream)
     for (uint32_t group = 0; group < plan->group_count; group++) {
         any |= print_group(world, group, stream);
     }
+    const uint64_t unserved = m.operations_failed - m.cas_mismatches + m.operations_info;
     if (m.operations_ok == 0 && !any) {
         fputs("No operation was answered.\n", stream);
+    } else if (!any && unserved > 0) {
+        fprintf(stream, "%" PRIu64 " of %" PRIu64 " operations failed or stayed in doubt, but no wait was long enough to be an outage.\n", unserved, m.operations);
     } else if (!any) {
         char text[32];
         const bool wrote = m.write_outage_max_ns != SIM_UNMEASURED;

@@ -9,6 +9,7 @@
 
 /* A long story is reduced to its beginning and its end, unless `verbose` is set. */
 #define LINES_SHOWN 14
+#define DETAIL_LINE_MAX 160
 
 const char *story_time(uint64_t time_ns, char *text)
 {
@@ -33,6 +34,15 @@ static int widest_name(const struct sim_plan *plan)
         width = length > width ? length : width;
     }
     return (int)width;
+}
+
+void story_detail(const char *detail, void *stream)
+{
+    const bool split = strlen(detail) > DETAIL_LINE_MAX;
+    for (const char *end; split && (end = strstr(detail, "; ")); detail = end + 2) {
+        fprintf(stream, "%.*s\n                 ", (int)(end - detail), detail);
+    }
+    fprintf(stream, "%s\n", detail);
 }
 
 static void print_verdict(const struct sim_plan *plan, const struct sim_plan_check *c,
@@ -65,8 +75,11 @@ static void print_verdict(const struct sim_plan *plan, const struct sim_plan_che
     }
     fprintf(stream, "\n");
     if (state->violated && !sim_check_is_bound(c->check)) {
-        fprintf(stream, "               at %s, event %" PRIu64 ": %s\n",
-                story_time(state->at_ns, when), state->event, state->detail);
+        fprintf(stream, "               at %s, event %" PRIu64 ": ",
+                story_time(state->at_ns, when), state->event);
+        story_detail(state->detail, stream);
+    } else if (c->expected == SIM_VIOLATED && state->verdict == SIM_HOLDS) {
+        fputs("               The scenario expects this violation. If you meant to prevent it, you succeeded in this seed.\n", stream);
     } else if (state->detail[0]) {
         fprintf(stream, "               %s\n", state->detail);
     }
@@ -164,7 +177,7 @@ static void print_operations(const struct sim_metrics *m, uint64_t duration_ns, 
                 story_time(m->latency_p50_ns, text[0]), story_time(m->latency_p99_ns, text[1]),
                 story_time(m->latency_max_ns, text[2]));
     }
-    fprintf(stream, "  availability writes %s, reads %s\n",
+    fprintf(stream, "  availability writes %s, reads %s (time without an outage)\n",
             sim_measure_text(m->write_availability_ppm, SIM_UNIT_PPM, text[0]),
             sim_measure_text(m->read_availability_ppm, SIM_UNIT_PPM, text[1]));
 }

@@ -211,7 +211,7 @@ static void print_tested(const struct sweep_report *report, void *stream)
             fprintf(stream, "  %-22s %12" PRIu64 " times in %" PRIu32 " of %" PRIu32 " seeds\n",
                     name_of(report, i).text, tally->exercised, tally->tested, tally->judged);
         } else if (tally->judged > 0) {
-            fprintf(stream, "  %-22s %snever tested%s: nothing is known of it\n",
+            fprintf(stream, "  %-22s %snever tested%s: nothing is known of it, since no run had an operation or event that it judges\n",
                     name_of(report, i).text, COLOUR_YELLOW, COLOUR_OFF);
         }
     }
@@ -236,6 +236,10 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
             result->interrupted ? "Stopped: " : "", result->seeds_done, seconds,
             (double)result->seeds_done / seconds, (double)result->events / 1e6 / seconds,
             result->finding_count, result->hash);
+    if (result->seeds_done == 0) {
+        fputs("No seed ran to its end, so nothing is known.\n", stream);
+        return;
+    }
     fprintf(stream, "%s%s\n",
             result->met ? "Every expectation was met" : "Some expectation was NOT met",
             result->interrupted ? " in these seeds." : ".");

@@ -92,6 +92,9 @@ static int show_lesson(const struct course *c, int number)
     char path[COURSE_PATH_MAX];
     int code = EXIT_MET;
     print_heading(lesson, number);
+    for (const cJSON *term = course_first(lesson, "terms"); term; term = term->next) {
+        printf("%s\n", course_text(term));
+    }
     if (c->mode.teacher) {
         print_notes(c, lesson, number);
     }

@@ -6,6 +6,7 @@
 #include "scenarios/commands/printer.h"
 #include "scenarios/commands/runner.h"
 #include "scenarios/commands/shell_word.h"
+#include "scenarios/commands/story.h"
 #include "scenarios/course/course.h"
 
 #define SETS_MAX 32
@@ -62,9 +63,9 @@ static void print_verdicts(const struct sim_world *world)
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
         if (c->expected != SIM_EXPECT_NOTHING || !outcome_check_met(c->expected, state->verdict)) {
-            printf(INDENT "%-9s %s%s%s\n", sim_verdict_name(state->verdict),
-                   sim_check_name(plan, c->group, c->check).text, state->detail[0] ? ": " : "",
-                   state->detail);
+            printf(INDENT "%-9s %s%s", sim_verdict_name(state->verdict),
+                   sim_check_name(plan, c->group, c->check).text, state->detail[0] ? ": " : "");
+            story_detail(state->detail, stdout);
         }
     }
 }
@@ -101,7 +102,7 @@ static bool ends_as(const struct variant *v, bool met, bool print)
     return right;
 }
 
-static void print_question(const cJSON *step, const struct variant *v)
+static void print_question(const cJSON *step)
 {
     static const char *const kinds[] = {"predict", "run", "see", "change", "task"};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
@@ -125,10 +126,22 @@ static void print_question(const cJSON *step, const struct variant *v)
     if (course_member(step, "faults")) {
         printf(INDENT "  faults, by adding up to %d\n", course_member(step, "faults")->valueint);
     }
+}
+
+static void print_commands(const cJSON *step, const struct variant *v, const struct course_mode *mode)
+{
     if (course_member(step, "see")) {
-        printf(INDENT "The page shows this at %s.\n", course_text(course_member(step, "at")));
-    } else if (!course_member(step, "predict")) { /* Its expectation would reveal the answer. */
+        char line[8192];
+        const char *words[] = {"run", v->file, "--level", "trace", "--out", "run.db", NULL};
+        printf(INDENT "$ %s\n", shell_line(line, sizeof line, words, v->sets, v->count));
+        printf(INDENT "$ %s show run.db messages  # or timeline, or ops; read from %s on\n",
+               shell_program(), course_text(course_member(step, "at")));
+    } else if (!course_member(step, "predict") || mode->run) {
         print_command(v);
+    } else if (!course_member(step->next, "run")) {
+        /* The expectation would reveal the answer, but a changed scenario needs its own. */
+        printf(INDENT "Answer first, then check:\n");
+        print_command(course_member(step, "set") ? v : &(struct variant){.file = v->file});
     }
 }
 
@@ -139,7 +152,8 @@ static bool do_step(const char *file, const cJSON *step, const struct course_mod
     struct variant v;
     make_variant(&v, file, step, "set");
     if (mode->print) {
-        print_question(step, &v);
+        print_question(step);
+        print_commands(step, &v, mode);
     }
     bool right = !mode->run || !course_member(step, "expect") || ends_as(&v, !is_task, mode->print);
     if (is_task) {
@@ -159,6 +173,18 @@ static bool do_step(const char *file, const cJSON *step, const struct course_mod
     return right;
 }
 
+/* A prediction describes the situation itself, and the title might reveal its answer. */
+static void print_introduction(const struct scenario *scenario, const char *file)
+{
+    printf("\n%s\n", file);
+    if (!course_member(course_first(scenario->tree, "steps"), "predict")) {
+        printf("  " COLOUR_BOLD "%-9s" COLOUR_OFF "%s\n" INDENT "%s\n", "given",
+               course_text(course_member(scenario->tree, "title")),
+               course_text(course_member(scenario->tree, "why")));
+        print_command(&(struct variant){.file = file});
+    }
+}
+
 int course_steps(const char *file, const struct course_mode *mode)
 {
     struct scenario scenario;
@@ -168,7 +194,7 @@ int course_steps(const char *file, const struct course_mode *mode)
         return EXIT_INPUT;
     }
     if (mode->print) {
-        printf("\n%s\n", file);
+        print_introduction(&scenario, file);
     }
     bool right = true;
     for (const cJSON *step = course_first(scenario.tree, "steps"); step; step = step->next) {

@@ -6,6 +6,8 @@
 
 static const char *const reports[] = {"measures", "ladder", "pacelc", "violations", NULL};
 
+static const char *const classes[] = {"PA/EL", "PA/EC", "PC/EL", "PC/EC", "PA*/EL", "PA*/EC", NULL};
+
 static void check_system(struct load *l, const struct json_at *at, struct suggestion *suggestion)
 {
     struct json_at member;
@@ -14,17 +16,24 @@ static void check_system(struct load *l, const struct json_at *at, struct sugges
         suggest_consider(suggestion, text);
         if (scenario_system(at->parent->parent->json, text) != at->json) {
             load_error(l, &member, "another system has this name");
+        } else if (!*text || strpbrk(text, "\t\n\r")) {
+            load_expected(l, &member, "a name on one line");
         }
     }
-    if (load_required(l, at, "set", &member) &&
-        !(cJSON_IsObject(member.json) && member.json->child)) {
+    if (load_required(l, at, "set", &member) && !cJSON_IsObject(member.json)) {
         load_expected(l, &member, "paths and their values, such as {\"nodes[0].kind\": \"raft\"}");
     }
-    for (const char *const *key = (const char *const[]){"published", "note", NULL}; *key; key++) {
-        member = json_member(at, *key);
-        if (member.json) {
-            load_text(l, &member, &text);
-        }
+    if (cJSON_GetObjectItemCaseSensitive(member.json, "system")) {
+        load_error(l, &member, "a system cannot choose another system");
+    }
+    member = json_member(at, "published");
+    if (member.json) {
+        uint32_t class;
+        load_choice(l, &member, "PACELC class", classes, &class);
+    }
+    member = json_member(at, "note");
+    if (member.json) {
+        load_text(l, &member, &text);
     }
 }
 

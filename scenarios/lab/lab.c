@@ -135,7 +135,7 @@ static void keep_verdicts(struct lab *lab, const struct sim_plan *plan,
 struct cell_run {
     struct lab *lab;
     const struct scenario *scenario;
-    size_t numbers[LAB_MEASURES_MAX];
+    size_t numbers[LAB_MEASURES_MAX]; /* SIZE_MAX: the cell does not measure it. */
 };
 
 static void arrived(void *context, const struct sweep_outcome *outcome)
@@ -157,7 +157,9 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
     keep_verdicts(lab, &run->scenario->plan, outcome);
     violations_count(lab, &run->scenario->plan, outcome);
     for (uint32_t m = 0; m < lab->measure_count; m++) {
-        *place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
+if (run->numbers[m] != SIZE_MAX) {
+*place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
+}
     }
 }
 
@@ -168,6 +170,20 @@ static void progress(void *context, uint64_t done, uint64_t findings)
     if (lab->progress) {
         lab->progress(lab);
     }
+}
+
+/* The run's acked_lost is a sum over the groups that count their losses, so it is 0 if none does. */
+static bool counts_losses(const struct sim_plan *plan)
+{
+    bool counts = false;
+    for (uint32_t i = 0; i < plan->group_count; i++) {
+        char name[SIM_NAME_MAX + sizeof ".acked_lost"];
+        struct sim_measure measure;
+        (void)snprintf(name, sizeof name, "%s.acked_lost", plan->groups[i].name);
+        counts |= sim_plan_group_kind(plan, i)->consensus ||
+                  (sim_measure_find(plan, name, &measure) && measure.figure);
+    }
+    return counts;
 }
 
 static int find_measures(struct cell_run *run)
@@ -183,7 +199,8 @@ static int find_measures(struct cell_run *run)
                     lab->measures[m]);
             return EXIT_INPUT;
         }
-        run->numbers[m] = sim_measure_number(plan, &measure);
+        const bool unmeasured = strcmp(lab->measures[m], "acked_lost") == 0 && !counts_losses(plan);
+run->numbers[m] = unmeasured ? SIZE_MAX : sim_measure_number(plan, &measure);
         lab->units[m] = sim_measure_info(plan, &measure).unit;
         lab->names[m] = sim_measure_name(plan, &measure, true);
     }
@@ -327,15 +344,30 @@ static bool make_cells(struct lab *lab)
     return good;
 }
 
+static void print_warnings(const struct lab *lab, uint32_t cell, const char *warnings)
+{
+    const uint32_t axes = lab->axis_count - (lab->report == SCENARIO_PACELC);
+    fputs("fallacy lab:", stderr);
+    for (uint32_t i = 0; i < axes; i++) {
+        fprintf(stderr, " %s", lab->cells[cell].sets[lab->sets->count + i]);
+    }
+    fprintf(stderr, "\n%s", warnings);
+}
+
 /* Check that every cell is a valid scenario, before the first one runs. */
 static int check_cells(const struct lab *lab)
 {
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         struct scenario scenario;
-        const bool good = scenario_load(&scenario, lab->file, lab->cells[cell].sets,
+        bool good = scenario_load(&scenario, lab->file, lab->cells[cell].sets,
                                         lab->sets->count + lab->axis_count) == SIM_OK;
         if (!good) {
             scenario_print_errors(&scenario, stderr);
+        } else if (lab->report != SCENARIO_PACELC || cell % 2 == 0) { /* Once for each system. */
+            good = lab->report != SCENARIO_PACELC || pacelc_has_partition(&scenario.plan);
+            if (scenario.warnings) {
+                print_warnings(lab, cell, scenario.warnings);
+            }
         }
         scenario_release(&scenario);
         if (!good) {

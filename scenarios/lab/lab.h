@@ -106,6 +106,10 @@ void violations_count(struct lab *lab, const struct sim_plan *plan,
 void violations_text(const struct lab *lab, void *stream);
 void violations_json(const struct lab *lab, uint32_t cell, struct cJSON *object);
 
+/* Does a partition last for most of the time in which the workloads of both sides run? Prints a
+ * message if not. */
+SIM_NODISCARD bool pacelc_has_partition(const struct sim_plan *plan);
+
 /* The measures that "pacelc" needs, in this order; the last row is zeroed. */
 struct pacelc_column {
     const char *measure;

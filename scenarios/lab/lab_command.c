@@ -170,7 +170,7 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
     }
     if (*count == 0) {
         fprintf(stderr,
-                "fallacy lab: %s has no \"matrix\"; say what to vary: --vary "
+                "fallacy lab: %s has no \"matrix\" and no \"systems\"; say what to vary: --vary "
                 "nodes[0].config.pre_vote=true,false\n",
                 words->file);
     }

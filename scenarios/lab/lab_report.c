@@ -178,8 +178,13 @@ void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
             lab->last_seed);
     reports[lab->report].text(lab, stream);
     print_unmet(lab, stream);
-    fprintf(stream, "\n%s%" PRIu32 " cells, %" PRIu64 " runs in %.2f s\n",
-            lab->interrupted ? "Stopped: " : "", lab->cell_count, lab->done, (double)wall_ns / 1e9);
+    if (lab->interrupted) {
+        fprintf(stream, "\nStopped: only %" PRIu64 " of %" PRIu64 " runs ended in %.2f s. The results lack all others.\n",
+                lab->done, lab->cell_count * lab_seed_count(lab), (double)wall_ns / 1e9);
+        return;
+    }
+    fprintf(stream, "\n%" PRIu32 " cell%s, %" PRIu64 " run%s in %.2f s\n", lab->cell_count,
+            lab->cell_count == 1 ? "" : "s", lab->done, lab->done == 1 ? "" : "s", (double)wall_ns / 1e9);
 }
 
 /* ---- For programs --------------------------------------------------------------------------- */

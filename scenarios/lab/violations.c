@@ -60,8 +60,11 @@ static void describe(const struct lab *lab, const struct lab_cell *cell, char *t
             append(text, word);
         }
     }
-    if (!*text) {
-        append(text, cell->met == lab_seed_count(lab) ? "-" : "?");
+    if (!*text && cell->done > 0) {
+        append(text, cell->met == cell->done ? "-" : "?");
+    }
+    if (cell->done < lab_seed_count(lab)) {
+        append(text, cell->done > 0 ? "(stopped)" : "not run");
     }
 }
 
