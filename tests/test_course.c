@@ -92,13 +92,22 @@ Test(course, the_summary_of_a_run_agrees_with_its_lesson)
     EXPECT_EXIT(0, "run scenarios/cap/same_cut_three_stores.json", "to clients in zone minority",
                 "Every write of workload cp_majority", "only from 15.000 s to 24.000 s");
     cr_expect_null(strstr(output, "of cp was acknowledged for"), "%s", output);
-    EXPECT_EXIT(0, "run scenarios/fallacies/one_of_thirty_fails.json", "16 of 500 operations failed");
-    EXPECT_EXIT(0, "run scenarios/cap/new_value_then_old_value.json", "by what happened at 1.322 s");
-    EXPECT_EXIT(1, "run scenarios/cap/new_value_then_old_value.json --set 'nodes[0].config.read_repair=blocking'", "you succeeded");
+    EXPECT_EXIT(0, "run scenarios/fallacies/one_of_thirty_fails.json",
+                "16 of 500 operations failed");
+    EXPECT_EXIT(0, "run scenarios/cap/new_value_then_old_value.json",
+                "by what happened at 1.322 s");
+    EXPECT_EXIT(1,
+                "run scenarios/cap/new_value_then_old_value.json --set "
+                "'nodes[0].config.read_repair=blocking'",
+                "you succeeded");
 }
 
 Test(course, keys_do_not_solve_the_task_whose_provider_has_none)
 {
-    shell("$FALLACY course 14 | sed -n 's/^ *[$] //p' | grep charge_without_keys | tail -1 >$D/task");
-    cr_expect_eq(shell_exit("sed 's/$/ --set \"nodes[0].config.idempotency_keys=true\"/' $D/task | sh >/dev/null"), 1);
+    shell(
+        "$FALLACY course 14 | sed -n 's/^ *[$] //p' | grep charge_without_keys | tail -1 >$D/task");
+    cr_expect_eq(
+        shell_exit(
+            "sed 's/$/ --set \"nodes[0].config.idempotency_keys=true\"/' $D/task | sh >/dev/null"),
+        1);
 }

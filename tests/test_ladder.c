@@ -163,7 +163,8 @@ Test(ladder, pacelc_shows_staleness_and_dollars_but_no_losses_that_nobody_counte
 
 Test(ladder, pacelc_needs_a_partition_while_the_clients_work)
 {
-    EXPECT_EXIT(2, CLASSIFY "--set 'clients[0].start=52s' --set 'clients[0].stop=60s'", "needs a partition");
+    EXPECT_EXIT(2, CLASSIFY "--set 'clients[0].start=52s' --set 'clients[0].stop=60s'",
+                "needs a partition");
     EXPECT_EXIT(2, CLASSIFY "--set 'faults=[]'", "needs a partition");
 }
 
@@ -172,6 +173,8 @@ Test(ladder, systems_are_checked_and_their_warnings_are_shown)
     EXPECT_EXIT(2, CLASSIFY "--set 'systems[0].published=banana'", "PACELC class");
     EXPECT_EXIT(2, CLASSIFY "--set 'systems[0].name=\"a\\nb\"'", "on one line");
     EXPECT_EXIT(2, CLASSIFY "--set 'systems[0].set.system=riak'", "cannot choose another");
-    EXPECT_EXIT(0, "lab scenarios/cap/quorums_that_miss.json --seeds 1..1 --set 'systems=[{\"name\": \"a\", \"set\": {}}]'",
+    EXPECT_EXIT(0,
+                "lab scenarios/cap/new_value_then_old_value.json --set nodes[0].config.r=1 --seeds "
+                "1..1 --set 'systems=[{\"name\": \"a\", \"set\": {}}]'",
                 "system=a\nWarning: ", "1 cell, 1 run in");
 }

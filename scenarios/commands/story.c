@@ -123,7 +123,8 @@ static void tell_violation(const struct story *story, const struct sim_record *r
     char text[32];
     (void)snprintf(words, size, "%s is violated%s%s",
                    sim_check_name(story->plan, (uint32_t)r->b, r->detail).text,
-                   earlier ? " by what happened at " : "", earlier ? story_time(state->at_ns, text) : "");
+                   earlier ? " by what happened at " : "",
+                   earlier ? story_time(state->at_ns, text) : "");
 }
 
 /* The words for a record; false if it does not belong in a short story. */

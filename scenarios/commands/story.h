@@ -48,8 +48,8 @@ void story_tell_fault(const struct sim_plan *plan, const struct sim_fault_at_han
 /* A time in a readable unit: "12.345 s", "3.2 ms"; `text` holds at least 32 bytes. Returns it. */
 const char *story_time(uint64_t time_ns, char *text);
 
-/* Print the detail of a verdict and end the line. The parts of a long one, such as the operations of
- * a counter-example, each get a line. */
+/* Print the detail of a verdict and end the line. The parts of a long one, such as the operations
+ * of a counter-example, each get a line. */
 void story_detail(const char *detail, void *stream);
 
 /* A scenario's answer, on a line of its own, with figures and measures in place of {NAME}. */

@@ -143,8 +143,9 @@ static bool print_clients(const struct sim_world *world, uint32_t group, struct 
         const struct spell all =
             spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, reads);
         const bool partial = spell->count > 0 && spared_workload(world, &all);
-        const bool told = (clients.scope == SIM_OF_GROUP ? partial : !partial && is_alike(spell, &all)) ||
-                          (reads && is_alike(spell, &own[0])) || is_told_by_zone(world, spell);
+        const bool told =
+            (clients.scope == SIM_OF_GROUP ? partial : !partial && is_alike(spell, &all)) ||
+            (reads && is_alike(spell, &own[0])) || is_told_by_zone(world, spell);
         if (spell->count > 0 && !told) {
             print_spell(world, spell, stream);
         }
@@ -161,7 +162,8 @@ static bool print_group(const struct sim_world *world, uint32_t group, void *str
             any |= print_clients(world, group, place, stream);
         }
     }
-    const struct spell writes = spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, false);
+    const struct spell writes =
+        spell_of(world, group, (struct sim_place){SIM_OF_GROUP, group}, false);
     const char *spared = spared_workload(world, &writes);
     if (spared) {
         fprintf(stream, "Every write of workload %s was answered, without an outage.\n", spared);
@@ -203,7 +205,11 @@ void story_headline(const struct sim_world *world, void *stream)
     if (m.operations_ok == 0 && !any) {
         fputs("No operation was answered.\n", stream);
     } else if (!any && unserved > 0) {
-        fprintf(stream, "%" PRIu64 " of %" PRIu64 " operations failed or stayed in doubt, but no wait was long enough to be an outage.\n", unserved, m.operations);
+        fprintf(
+            stream,
+            "%" PRIu64 " of %" PRIu64
+            " operations failed or stayed in doubt, but no wait was long enough to be an outage.\n",
+            unserved, m.operations);
     } else if (!any) {
         char text[32];
         const bool wrote = m.write_outage_max_ns != SIM_UNMEASURED;

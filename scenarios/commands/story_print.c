@@ -75,11 +75,13 @@ static void print_verdict(const struct sim_plan *plan, const struct sim_plan_che
     }
     fprintf(stream, "\n");
     if (state->violated && !sim_check_is_bound(c->check)) {
-        fprintf(stream, "               at %s, event %" PRIu64 ": ",
-                story_time(state->at_ns, when), state->event);
+        fprintf(stream, "               at %s, event %" PRIu64 ": ", story_time(state->at_ns, when),
+                state->event);
         story_detail(state->detail, stream);
     } else if (c->expected == SIM_VIOLATED && state->verdict == SIM_HOLDS) {
-        fputs("               The scenario expects this violation. If you meant to prevent it, you succeeded in this seed.\n", stream);
+        fputs("               The scenario expects this violation. If you meant to prevent it, you "
+              "succeeded in this seed.\n",
+              stream);
     } else if (state->detail[0]) {
         fprintf(stream, "               %s\n", state->detail);
     }

@@ -211,7 +211,9 @@ static void print_tested(const struct sweep_report *report, void *stream)
             fprintf(stream, "  %-22s %12" PRIu64 " times in %" PRIu32 " of %" PRIu32 " seeds\n",
                     name_of(report, i).text, tally->exercised, tally->tested, tally->judged);
         } else if (tally->judged > 0) {
-            fprintf(stream, "  %-22s %snever tested%s: nothing is known of it, since no run had an operation or event that it judges\n",
+            fprintf(stream,
+                    "  %-22s %snever tested%s: nothing is known of it, since no run had an "
+                    "operation or event that it judges\n",
                     name_of(report, i).text, COLOUR_YELLOW, COLOUR_OFF);
         }
     }

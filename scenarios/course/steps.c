@@ -128,7 +128,8 @@ static void print_question(const cJSON *step)
     }
 }
 
-static void print_commands(const cJSON *step, const struct variant *v, const struct course_mode *mode)
+static void print_commands(const cJSON *step, const struct variant *v,
+                           const struct course_mode *mode)
 {
     if (course_member(step, "see")) {
         char line[8192];

@@ -157,9 +157,9 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
     keep_verdicts(lab, &run->scenario->plan, outcome);
     violations_count(lab, &run->scenario->plan, outcome);
     for (uint32_t m = 0; m < lab->measure_count; m++) {
-if (run->numbers[m] != SIZE_MAX) {
-*place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
-}
+        if (run->numbers[m] != SIZE_MAX) {
+            *place_of(lab, lab->cell, m, seed) = (int64_t)measured[run->numbers[m]];
+        }
     }
 }
 
@@ -172,7 +172,8 @@ static void progress(void *context, uint64_t done, uint64_t findings)
     }
 }
 
-/* The run's acked_lost is a sum over the groups that count their losses, so it is 0 if none does. */
+/* The run's acked_lost is a sum over the groups that count their losses, so it is 0 if none does.
+ */
 static bool counts_losses(const struct sim_plan *plan)
 {
     bool counts = false;
@@ -200,7 +201,7 @@ static int find_measures(struct cell_run *run)
             return EXIT_INPUT;
         }
         const bool unmeasured = strcmp(lab->measures[m], "acked_lost") == 0 && !counts_losses(plan);
-run->numbers[m] = unmeasured ? SIZE_MAX : sim_measure_number(plan, &measure);
+        run->numbers[m] = unmeasured ? SIZE_MAX : sim_measure_number(plan, &measure);
         lab->units[m] = sim_measure_info(plan, &measure).unit;
         lab->names[m] = sim_measure_name(plan, &measure, true);
     }
@@ -360,7 +361,7 @@ static int check_cells(const struct lab *lab)
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         struct scenario scenario;
         bool good = scenario_load(&scenario, lab->file, lab->cells[cell].sets,
-                                        lab->sets->count + lab->axis_count) == SIM_OK;
+                                  lab->sets->count + lab->axis_count) == SIM_OK;
         if (!good) {
             scenario_print_errors(&scenario, stderr);
         } else if (lab->report != SCENARIO_PACELC || cell % 2 == 0) { /* Once for each system. */

@@ -8,8 +8,9 @@
 #include "scenarios/commands/sweep.h"
 
 #define LAB_MEASURES_MAX 16
-#define LAB_VIOLATED_MAX 26 /* Each check has a letter; the last one stands for all further ones.  \
-                             */
+#define LAB_VIOLATED_MAX                                                                           \
+    26 /* Each check has a letter; the last one stands for all further ones.                       \
+        */
 
 struct lab_cell {
     const char **sets; /* "PATH=VALUE": those of the command line, then one for each axis. */

@@ -179,12 +179,15 @@ void lab_report_text(const struct lab *lab, uint64_t wall_ns, void *stream)
     reports[lab->report].text(lab, stream);
     print_unmet(lab, stream);
     if (lab->interrupted) {
-        fprintf(stream, "\nStopped: only %" PRIu64 " of %" PRIu64 " runs ended in %.2f s. The results lack all others.\n",
+        fprintf(stream,
+                "\nStopped: only %" PRIu64 " of %" PRIu64
+                " runs ended in %.2f s. The results lack all others.\n",
                 lab->done, lab->cell_count * lab_seed_count(lab), (double)wall_ns / 1e9);
         return;
     }
     fprintf(stream, "\n%" PRIu32 " cell%s, %" PRIu64 " run%s in %.2f s\n", lab->cell_count,
-            lab->cell_count == 1 ? "" : "s", lab->done, lab->done == 1 ? "" : "s", (double)wall_ns / 1e9);
+            lab->cell_count == 1 ? "" : "s", lab->done, lab->done == 1 ? "" : "s",
+            (double)wall_ns / 1e9);
 }
 
 /* ---- For programs --------------------------------------------------------------------------- */

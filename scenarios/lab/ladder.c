@@ -91,7 +91,10 @@ static void print_examples(const struct lab *lab, uint32_t cell, void *stream)
 
 void ladder_text(const struct lab *lab, void *stream)
 {
-    fputs(lab->interrupted ? "the ladder so far; a stopped lab does not search for counter-examples\n" : "the smallest counter-example found for each \"no\", then the ladder\n", stream);
+    fputs(lab->interrupted
+              ? "the ladder so far; a stopped lab does not search for counter-examples\n"
+              : "the smallest counter-example found for each \"no\", then the ladder\n",
+          stream);
     for (uint32_t cell = 0; cell < lab->cell_count && !lab->interrupted; cell++) {
         print_examples(lab, cell, stream);
     }

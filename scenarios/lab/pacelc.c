@@ -31,12 +31,12 @@ const struct pacelc_column pacelc_columns[COUNT + 1] = {
     {"workload:majority_side.read_success", "majority r"},
     {"workload:majority_side.write_success", "w"},
     {"acked_lost", "lost"},
-{"t_visibility_max", "stale t"},
-{"k_staleness_max", "k"},
+    {"t_visibility_max", "stale t"},
+    {"k_staleness_max", "k"},
     {"read_latency_mean", "read"},
     {"write_latency_mean", "write"},
     {"messages_per_operation", "messages"},
-{"cost_per_operation", "cost"},
+    {"cost_per_operation", "cost"},
 };
 
 static bool is_mostly_cut(const struct sim_plan *plan, const struct sim_workload *w)
@@ -59,7 +59,10 @@ bool pacelc_has_partition(const struct sim_plan *plan)
         const struct sim_workload *w = &plan->workloads[i];
         if ((strcmp(w->name, "minority_side") == 0 || strcmp(w->name, "majority_side") == 0) &&
             !is_mostly_cut(plan, w)) {
-            fprintf(stderr, "fallacy lab: $.faults: the report \"pacelc\" needs a partition for at least half of the time from \"start\" to \"stop\" of the workload %s\n", w->name);
+            fprintf(stderr,
+                    "fallacy lab: $.faults: the report \"pacelc\" needs a partition for at least "
+                    "half of the time from \"start\" to \"stop\" of the workload %s\n",
+                    w->name);
             return false;
         }
     }
@@ -105,8 +108,8 @@ static struct class classify(const struct lab *lab, uint32_t cell)
 
 static void print_classes(const struct lab *lab, bool partitioned, void *stream)
 {
-const uint32_t first = partitioned ? 0 : STALE_TIME;
-const uint32_t end = partitioned ? READ : COUNT;
+    const uint32_t first = partitioned ? 0 : STALE_TIME;
+    const uint32_t end = partitioned ? READ : COUNT;
     const uint32_t axes = lab->axis_count - 1;
     struct table t;
     if (!table_init(&t, lab, axes, 2 + end - first)) {
@@ -120,7 +123,7 @@ const uint32_t end = partitioned ? READ : COUNT;
         table_set(&t, cell + 1, axes + 1, "%s", classify(lab, cell).text);
         for (uint32_t m = first; m < end; m++) {
             char text[32];
-const uint64_t value = median(lab, cell + !partitioned, m);
+            const uint64_t value = median(lab, cell + !partitioned, m);
             table_set(&t, 0, axes + 2 + m - first, "%s", pacelc_columns[m].head);
             table_set(&t, cell + 1, axes + 2 + m - first, "%s",
                       value == SIM_UNMEASURED ? "-" : sim_measure_text(value, lab->units[m], text));
@@ -144,7 +147,8 @@ static void explain(const struct lab *lab, uint32_t cell, void *stream)
         fprintf(stream, " DIFFERS from the published %s", published);
     }
     fprintf(stream,
-            "; not linearizable in %" PRIu64 " of the seeds with the partition and %" PRIu64 " without\n",
+            "; not linearizable in %" PRIu64 " of the seeds with the partition and %" PRIu64
+            " without\n",
             linearizable(lab, cell, SIM_VIOLATED), linearizable(lab, cell + 1, SIM_VIOLATED));
     if (note) {
         fprintf(stream, "  %s\n", note);
@@ -153,13 +157,16 @@ static void explain(const struct lab *lab, uint32_t cell, void *stream)
 
 void pacelc_text(const struct lab *lab, void *stream)
 {
-    fputs("each system with the partition (P) and without (E); medians\n\nWith the partition\n", stream);
+    fputs("each system with the partition (P) and without (E); medians\n\nWith the partition\n",
+          stream);
     print_classes(lab, true, stream);
     fputs("\nWithout it\n", stream);
     print_classes(lab, false, stream);
-    fputs("\nlost: acknowledged writes; - if the kind does not count them. stale t, k: the longest\n"
-          "t-visibility and the largest k-staleness. read, write: mean latency.\n"
-          "Messages and the cost of traffic are for each operation.\n", stream);
+    fputs(
+        "\nlost: acknowledged writes; - if the kind does not count them. stale t, k: the longest\n"
+        "t-visibility and the largest k-staleness. read, write: mean latency.\n"
+        "Messages and the cost of traffic are for each operation.\n",
+        stream);
     fputs("\nC: every run is linearizable and loses no acknowledged write. Otherwise P is A and E "
           "is L.\n"
           "A*: neither consistent nor available, since on one side more than 1 % of the reads (r) "

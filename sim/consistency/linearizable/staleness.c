@@ -165,7 +165,8 @@ void sim_tell_staleness(const struct sim_history *history, const struct sim_budg
                                      .memory_bytes = budget->memory_bytes};
     uint64_t staleness_ns;
     if (sim_staleness(history, &small, &staleness_ns)) {
-        const uint64_t us = staleness_ns < SIM_US ? 1 : staleness_ns / SIM_US; /* 0 would mean fresh. */
+        const uint64_t us =
+            staleness_ns < SIM_US ? 1 : staleness_ns / SIM_US; /* 0 would mean fresh. */
         const size_t used = strlen(result->detail);
         (void)snprintf(result->detail + used, sizeof result->detail - used,
                        "; it would hold if reads might be %" PRIu64 ".%03" PRIu64 " ms old",
