@@ -118,7 +118,8 @@ static enum sim_status add_part(sqlite3 *db, const char *file, char *error, size
         !execute(db, "begin;"
                      "delete from run where signal = 9 and seed in (select seed from part.run);"
                      "insert or ignore into run select * from part.run;"
-                     "insert or ignore into verdict select * from part.verdict;"
+                     "insert or ignore into judged select * from part.judged;"
+"insert or ignore into finding select * from part.finding;"
                      "insert or ignore into measured select * from part.measured;"
                      "commit")) {
         status = fail(db, file, error, error_bytes);
@@ -146,7 +147,7 @@ static const char gaps[] =
     "|| iif(count(*) = 20, ', ...', '') from (select * from gap where a <= b limit 20)";
 
 static const char never_violated[] =
-    "select count(*) from verdict v where seed = (select min(seed) from verdict) "
+    "select count(*) from verdict v where seed = (select min(seed) from judged) "
     "and expected_id = -1 and not exists (select 1 from verdict w where w.check_id = v.check_id "
     "and w.verdict_id = (select id from name where what = 'verdict' and text = 'violated'))";
 

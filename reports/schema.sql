@@ -77,13 +77,15 @@ create table run (
     met integer,                 -- 1: every expectation was met.
     signal integer               -- That killed its process; NULL: none.
 );
-create table verdict (
-    -- What each enabled check of each run found.
+create table judged (
+    -- The verdicts of a seed in one row, which keeps large sweeps small; see the view `verdicts`.
+    seed integer primary key,
+    vector text not null         -- A JSON object of packed numbers, which the view `verdict` unpacks.
+);
+create table finding (
+    -- What a check saw, if it says more than its verdict.
     seed integer not null,
     check_id integer not null,   -- name 'check': 65536 * the group + the check's number
-    verdict_id integer not null,
-    expected_id integer,         -- A verdict, -1 for 'sometimes', NULL for none.
-    exercised integer,           -- How often it could have broken.
     at_ns integer,               -- Of the first violation,
     event integer,               -- and the sequence number of the event that showed it.
     detail text,                 -- What was seen, in words.
@@ -215,6 +217,13 @@ create table log (
 
 -- ---- Outcomes ------------------------------------------------------------------------------
 
+create view verdict as -- A row for each seed and check. expected_id: -1 'sometimes', NULL none.
+select d.seed, cast(j.key as integer) as check_id, j.value & 15 as verdict_id,
+    nullif(j.value >> 4 & 15, 0) - 2 as expected_id, j.value >> 8 as exercised,
+    f.at_ns, f.event, f.detail
+from judged d cross join json_each(d.vector) j
+left join finding f on f.seed = d.seed and f.check_id = cast(j.key as integer);
+
 create view runs as -- Runs with their seeds as people write them.
 select printf('%u', seed) as seed, state, hash, event_count, simulated_ns, wall_ns, met, signal,
     (select count(*) from verdict v where v.seed = run.seed) as checks
@@ -228,8 +237,8 @@ select printf('%u', v.seed) as seed, c.text as 'check', n.text as verdict,
         else v.verdict_id = v.expected_id end as met,
     v.exercised, v.at_ns, v.event, v.detail
 from verdict v
-join name c on c.what = 'check' and c.owner = 0 and c.id = v.check_id
-join name n on n.what = 'verdict' and n.owner = 0 and n.id = v.verdict_id
+cross join name c on c.what = 'check' and c.owner = 0 and c.id = v.check_id
+cross join name n on n.what = 'verdict' and n.owner = 0 and n.id = v.verdict_id
 left join name x on x.what = 'verdict' and x.owner = 0 and x.id = v.expected_id;
 
 create view metric as -- A row for each seed and measure that has a value.

@@ -24,22 +24,15 @@ export function writeRecording(schema: RecordingSchema, run: Recorded): Uint8Arr
   const seed = BigInt(run.result.seed);
   const metrics = Object.entries(run.result.metrics);
   const sets = events > EVENTS_MAX ? [...run.sets, `max_events=${EVENTS_MAX}`] : run.sets;
-  // "sometimes" is no verdict, and so gets the -1 that the schema demands.
-  const verdictId = (name: string | null) => (name === null ? null : schema.verdicts.indexOf(name));
+  // As the view `verdict` unpacks it. "sometimes" is no verdict, and so gets the -1 that it demands.
+  const id = (name: string | null) => (name === null ? -2 : schema.verdicts.indexOf(name));
+  const packed = checks.map((c) => [c.id, c.exercised * 256 + (id(c.expected) + 2) * 16 + id(c.verdict)]);
   return writeDatabase(schema, {
     recording: [['run', 'outcome', run.version, run.file, run.text, run.durationNs, 'finished']],
     scenario_set: sets.map((set, position) => [position, set]),
     run: [[seed, 'finished', hash, events, simulated_ns, 0, Number(met), null]],
-    verdict: checks.map((c) => [
-      seed,
-      c.id,
-      verdictId(c.verdict),
-      verdictId(c.expected),
-      c.exercised,
-      c.at_ns,
-      c.event,
-      c.detail,
-    ]),
+    judged: [[seed, JSON.stringify(Object.fromEntries(packed))]],
+    finding: checks.map((c) => [seed, c.id, c.at_ns, c.event, c.detail]),
     measured: [[seed, JSON.stringify(Object.values(run.result.metrics))]],
     checkpoint: checkpoints.map((checkpoint, i) => [(i + 1) * CHECKPOINT_EVERY, checkpoint]),
     name: [

@@ -54,7 +54,7 @@ test('an unfinished recording shows what it has, and says so', async () => {
     file,
     `update recording set state = 'unfinished';
     update run set state = 'unfinished', hash = null, event_count = null, simulated_ns = null, met = null;
-    delete from event where sequence > 9000; delete from operation; delete from verdict`,
+    delete from event where sequence > 9000; delete from operation; delete from judged`,
   );
   const run = await reportedRun(file);
   expect([run.events.count, run.result.hash, run.notices]).toEqual([
