@@ -119,7 +119,7 @@ static enum sim_status add_part(sqlite3 *db, const char *file, char *error, size
                      "delete from run where signal = 9 and seed in (select seed from part.run);"
                      "insert or ignore into run select * from part.run;"
                      "insert or ignore into judged select * from part.judged;"
-"insert or ignore into finding select * from part.finding;"
+                     "insert or ignore into finding select * from part.finding;"
                      "insert or ignore into measured select * from part.measured;"
                      "commit")) {
         status = fail(db, file, error, error_bytes);

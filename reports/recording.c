@@ -203,8 +203,8 @@ static void prepare_outcomes(struct recording *recording)
 {
     recording->add_run =
         recording_prepare(recording, "insert or replace into run values (?, ?, ?, ?, ?, ?, ?, ?)");
-    recording->add_verdict = recording_prepare(
-        recording, "insert or replace into judged values (?, ?)");
+    recording->add_verdict =
+        recording_prepare(recording, "insert or replace into judged values (?, ?)");
     recording->add_metric =
         recording_prepare(recording, "insert or replace into measured values (?, ?)");
 }
@@ -338,7 +338,8 @@ static int64_t pack_verdict(const struct recording_check *c)
 {
     const uint32_t expected = c->check.expected;
     const int64_t id = expected == SIM_EXPECT_SOMETIMES ? SOMETIMES_ID : (int64_t)expected;
-    return (int64_t)(c->exercised << 8) | (expected == SIM_EXPECT_NOTHING ? 0 : id + 2) << 4 | c->verdict;
+    return (int64_t)(c->exercised << 8) | (expected == SIM_EXPECT_NOTHING ? 0 : id + 2) << 4 |
+           c->verdict;
 }
 
 static void add_finding(struct recording *recording, uint64_t seed, const struct recording_check *c)
@@ -347,17 +348,22 @@ static void add_finding(struct recording *recording, uint64_t seed, const struct
     if (!at && (!c->detail || !*c->detail)) {
         return;
     }
-    sqlite3_stmt *add = recording_prepare(recording, "insert or replace into finding values (?, ?, ?, ?, ?)");
-    recording_row(recording, add, "iiooT", (int64_t)seed, recording_check_id(&c->check), at, (int64_t)c->at_ns, at, (int64_t)c->event, c->detail);
+    sqlite3_stmt *add =
+        recording_prepare(recording, "insert or replace into finding values (?, ?, ?, ?, ?)");
+    recording_row(recording, add, "iiooT", (int64_t)seed, recording_check_id(&c->check), at,
+                  (int64_t)c->at_ns, at, (int64_t)c->event, c->detail);
     sqlite3_finalize(add);
 }
 
-static void add_verdicts(struct recording *recording, uint64_t seed, const struct recording_check *checks, size_t count)
+static void add_verdicts(struct recording *recording, uint64_t seed,
+                         const struct recording_check *checks, size_t count)
 {
     sqlite3_str *text = sqlite3_str_new(NULL);
     sqlite3_str_appendchar(text, 1, '{');
     for (size_t i = 0; i < count; i++) {
-        sqlite3_str_appendf(text, "%s\"%lld\":%lld", i ? "," : "", (long long)recording_check_id(&checks[i].check), (long long)pack_verdict(&checks[i]));
+        sqlite3_str_appendf(text, "%s\"%lld\":%lld", i ? "," : "",
+                            (long long)recording_check_id(&checks[i].check),
+                            (long long)pack_verdict(&checks[i]));
         add_finding(recording, seed, &checks[i]);
     }
     sqlite3_str_appendchar(text, 1, '}');

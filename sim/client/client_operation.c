@@ -52,11 +52,8 @@ void sim_client_attempt(struct sim_world *world, uint32_t node)
     const uint32_t size_bytes = sim_request_encode(&row->operation, client->token, bytes);
     const uint64_t duplicated = world->metrics.messages_duplicated;
     sim_net_send(world, node, server, SIM_MESSAGE_REQUEST, bytes, size_bytes, 0);
-    /* A server may reject one copy of a request and accept the other. Kinds with a consensus log
-     * are exempt, which keeps the hashes of their runs. */
-    if (SIM_UNLIKELY(world->metrics.messages_duplicated != duplicated)) {
-        client->in_doubt |= !world->plan->nodes[server].kind->consensus;
-    }
+    /* A server may reject one copy of a request and accept the other. */
+    client->in_doubt |= world->metrics.messages_duplicated != duplicated;
     sim_client_later(world, node, workload->timeout_ns, SIM_CLIENT_TIMEOUT);
 }
 
