@@ -59,6 +59,9 @@ static int stop(const char *arguments, int number, uint64_t *took_ms)
         _exit(127);
     }
     (void)usleep(1500000);
+    for (int i = 0; i < 200 && strstr(arguments, "min.json") && !exists("min.json"); i++) {
+        (void)usleep(100000); /* On a busy machine shrink has not found the failure yet. */
+    }
     const uint64_t sent_ms = now_ms();
     int status = 0;
     cr_assert_eq(kill(child, number), 0);

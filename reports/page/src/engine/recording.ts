@@ -26,7 +26,10 @@ export function writeRecording(schema: RecordingSchema, run: Recorded): Uint8Arr
   const sets = events > EVENTS_MAX ? [...run.sets, `max_events=${EVENTS_MAX}`] : run.sets;
   // As the view `verdict` unpacks it. "sometimes" is no verdict, and so gets the -1 that it demands.
   const id = (name: string | null) => (name === null ? -2 : schema.verdicts.indexOf(name));
-  const packed = checks.map((c) => [c.id, c.exercised * 256 + (id(c.expected) + 2) * 16 + id(c.verdict)]);
+  const packed = checks.map((c) => [
+    c.id,
+    c.exercised * 256 + (id(c.expected) + 2) * 16 + id(c.verdict),
+  ]);
   return writeDatabase(schema, {
     recording: [['run', 'outcome', run.version, run.file, run.text, run.durationNs, 'finished']],
     scenario_set: sets.map((set, position) => [position, set]),
