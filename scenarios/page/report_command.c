@@ -116,7 +116,7 @@ static bool add_recorded_run(struct report *report, const char *file)
     if (run) {
         cJSON *entry = add_entry(report, &run->run, run->seed);
         const bool as_recorded =
-            !run->finished && reading_level(recorded.reading) == RECORDING_TRACE;
+            !run->finished && reading_level(recorded.reading) != RECORDING_OUTCOME;
         const bool repeated = loads && !as_recorded &&
                               judge(report, &recorded.scenario, run->seed) &&
                               repeats(report->session.world, run);

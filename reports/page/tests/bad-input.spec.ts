@@ -32,6 +32,7 @@ test('hostile texts stay texts', async ({ reader, page }) => {
   const scenario = {
     title: HOSTILE,
     why: HOSTILE,
+    lesson: 'W'.repeat(300_000),
     answer: HOSTILE,
     duration: '1s',
     nodes: [{ kind: 'raft', name: 'n', count: 30 }],
@@ -41,6 +42,7 @@ test('hostile texts stay texts', async ({ reader, page }) => {
     written('hostile.html', 'report', scratch('hostile.json', JSON.stringify(scenario))),
   );
   await expect(reader.headline).toContainText('</script><img');
+  expect((await page.locator('main').innerText()).length).toBeLessThan(20_000);
   await expect(page.locator('img')).toHaveCount(0);
   expect(await page.locator('#page').textContent()).not.toMatch(/[\p{Bidi_Control}\p{Cc}]/u);
 });
@@ -69,8 +71,7 @@ test('the recording of a killed process opens as unfinished', async ({ reader })
       fileOf(INCIDENT),
       '--set',
       'duration=1d',
-      '--level',
-      'trace',
+
       '--out',
       scratch('killed.db'),
     ],
@@ -80,7 +81,7 @@ test('the recording of a killed process opens as unfinished', async ({ reader })
     readdirSync(scratch('')).find(
       (name) =>
         name.includes('killed.db') &&
-        (statSync(scratch(name), { throwIfNoEntry: false })?.size ?? 0) > 4e6,
+        (statSync(scratch(name), { throwIfNoEntry: false })?.size ?? 0) > 2e6,
     );
   await expect
     .poll(grown, { intervals: [20] })

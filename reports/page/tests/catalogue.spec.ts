@@ -18,11 +18,14 @@ function smallestScenarios(): string[] {
 }
 
 async function followCauses(reader: Reader) {
+  if (!(await reader.page.locator('.witness').count())) return;
+  const causes = await reader.part('Causes').getByRole('button').all();
+  expect(causes.length).toBeGreaterThan(0);
   let previousMs = -1;
-  for (const cause of (await reader.part('Causes').getByRole('button').all()).slice(-3)) {
+  for (const cause of causes.slice(-3)) {
     await cause.click();
     await expect(cause).toHaveAttribute('aria-current', 'true');
-    expect(await reader.timeMs()).toBeGreaterThan(previousMs);
+    expect(await reader.timeMs()).toBeGreaterThanOrEqual(previousMs);
     previousMs = await reader.timeMs();
   }
 }

@@ -1,9 +1,10 @@
 // `npm run figures`: measures sizes and speeds, and prints each beside its target. Times mean
-// something only on an idle machine, so a missed target is printed and fails nothing.
+// something only on an idle machine, so a missed time is printed and fails nothing.
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { expect } from '@playwright/test';
 import { encodeBase128 } from '../src/base/base128';
 import { sum } from '../src/base/collections';
 import { quantile } from '../src/base/statistics';
@@ -70,12 +71,9 @@ function otherKindsBytes(): number {
 }
 
 test('sizes', () => {
-  print(
-    'report with Raft alone',
-    (statSync(incident()).size - otherKindsBytes()) / 1000,
-    'kB',
-    450,
-  );
+  const raftKb = (statSync(incident()).size - otherKindsBytes()) / 1000;
+  print('report with Raft alone', raftKb, 'kB', 450);
+  expect.soft(raftKb).toBeLessThanOrEqual(450);
   print('page without the simulator', statSync('dist/index.html').size / 1000, 'kB');
   print('report with all node kinds', statSync(incident()).size / 1000, 'kB');
   print('playground', statSync(playground()).size / 1000, 'kB', 1500);

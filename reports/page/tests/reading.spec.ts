@@ -68,13 +68,15 @@ test('a phone steps through the causes, and nothing is wider than its screen', a
 test('a recorded sweep shows its verdicts, and opens a failing seed', async ({ reader }) => {
   const sweep = written('sweep.db', 'sweep', fileOf(BUG), '--seeds', '1..5');
   await reader.open('', written('sweep.html', 'report', sweep));
-  await expect(reader.headline).toHaveText('A check failed in 5 of 5 seeds.');
+  await expect(reader.headline).toHaveText(
+    'Every expectation was met, and a check was violated in 5 of 5 seeds.',
+  );
   await reader.button('seed 3').first().click();
   await expect(reader.part('Seed')).toHaveValue('3');
 });
 
 test('a lab in the page has the cells of a lab on the command line', async ({ reader }) => {
-  async function means() {
+  async function medians() {
     await reader.part('Measure').selectOption('messages sent');
     return reader.part('Cells').locator('td > b').allTextContents();
   }
@@ -88,10 +90,10 @@ test('a lab in the page has the cells of a lab on the command line', async ({ re
     'duration=12s',
   );
   await reader.open('', written('lab.html', 'report', lab));
-  const recorded = await means();
+  const recorded = await medians();
   expect(recorded).toHaveLength(4);
   await reader.open(`run=${INCIDENT}&set=duration=12s`);
   await reader.part('Number of seeds').selectOption('10 seeds');
   await reader.press('Run the lab');
-  expect(await means()).toEqual(recorded);
+  expect(await medians()).toEqual(recorded);
 });

@@ -3,7 +3,7 @@ import { decodeBase128, encodeBase128 } from './base128';
 import { range } from './collections';
 import { duration, instant, list, percent, sentence } from './format';
 import { confine, zoomed } from './span';
-import { mean, proportion, quantile } from './statistics';
+import { median, proportion, quantile } from './statistics';
 
 test.each([
   [duration(0), '0 s'],
@@ -29,8 +29,8 @@ test('the intervals agree with the tables', () => {
   // Newcombe, Two-sided confidence intervals for the single proportion (1998), method 3.
   expect(proportion(81, 263).low).toBeCloseTo(0.2553, 4);
   expect(proportion(0, 20).high).toBeCloseTo(0.1611, 4);
-  // The standard error of 0..10 is 1, and Student's t for 10 degrees of freedom is 2.228.
-  expect(mean(range(11)).high).toBeCloseTo(7.228, 3);
+  // Of 100 values, the 40th and the 61st enclose the median.
+  expect(median(range(100))).toEqual({ value: 49, low: 39, high: 60 });
 });
 
 test('a quantile is one of the values', () => {

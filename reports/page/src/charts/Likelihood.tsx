@@ -75,7 +75,9 @@ function Computation({ run, onStop }: { run: Run; onStop: () => void }) {
       </p>
     );
   if (value?.points.length) return <Curve run={run} curve={value} />;
-  return <p>{error ?? 'The page has no curve for this run. Try fallacy explain --inevitable.'}</p>;
+  return (
+    <p>{error ?? 'The page has no curve for this run. fallacy report --inevitable adds one.'}</p>
+  );
 }
 
 export function Likelihood({ run }: { run: Run }) {

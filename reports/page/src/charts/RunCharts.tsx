@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { endNs, runs } from '../state/runs';
+import { shorten } from '../base/format';
+import { endNs, headline, runs } from '../state/runs';
 import { goTo, story, timeNs, view } from '../state/view';
 import { Chart } from './Chart';
 import type { Plot } from './plot';
@@ -13,7 +14,8 @@ export function RunCharts() {
   const span = story.value ? { fromNs: 0, untilNs: endNs.value } : view.value;
   const shown = runs.value;
   useEffect(() => {
-    const timer = setTimeout(() => setPlots(runPlots(shown, span)), REST_MS);
+    const names = shown.length > 1 ? headline.value.runNames.map((name) => shorten(name, 28)) : [];
+    const timer = setTimeout(() => setPlots(runPlots(shown, span, names)), REST_MS);
     return () => clearTimeout(timer);
   }, [shown, span.fromNs, span.untilNs]);
   return (

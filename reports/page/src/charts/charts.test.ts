@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { sampleRead, sampleRun } from '../../tests/sample-run';
 import { range } from '../base/collections';
 import { MS, SECOND } from '../base/span';
-import { addResult, cellsOf, distributionPlot, meanOf } from '../study/cells';
+import { addResult, cellsOf, distributionPlot, medianOf } from '../study/cells';
 import { runPlots } from './run-plots';
 
 const whole = { fromNs: 0, untilNs: SECOND };
@@ -11,7 +11,7 @@ test('a run without operations, clock errors and prices has no charts', () => {
   expect(runPlots([sampleRun()], whole)).toEqual([]);
 });
 
-test('an outage has no throughput, no availability and no latency', () => {
+test('an outage has no throughput, no success and no latency', () => {
   const operations = range(100).map((i) =>
     sampleRead(
       i * 10 * MS,
@@ -42,5 +42,11 @@ test('a distribution counts the seeds up to each value, and omits those that mea
   for (const crashes of [3, 1, null, 1, 7])
     addResult(cell, sampleRun({}, crashes ? { crashes } : {}).result);
   expect(distributionPlot([cell], 'crashes').series[0].ys).toEqual([0, 0.5, 0.75, 1, 1]);
-  expect(meanOf(cell, 'crashes').value).toBe(3);
+  expect(medianOf(cell, 'crashes').value).toBe(1);
+});
+
+test('availability falls in an outage even if every operation succeeds in the end', () => {
+  const outages = [{ fromNs: 75 * MS, untilNs: 150 * MS, group: 0, reads: true }];
+  const [plot] = runPlots([sampleRun({ outages, operations: [sampleRead(0)] })], whole);
+  expect(plot.series[0].ys.slice(0, 4)).toEqual([1, 0.5, 0, 1]);
 });

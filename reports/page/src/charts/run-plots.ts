@@ -1,7 +1,7 @@
 // The charts of a run. Each is one row of a table: when it applies, and its value for a bin.
-import { range } from '../base/collections';
+import { groupBy, range, sum } from '../base/collections';
 import { dollars, duration, instant, number, offset, percent } from '../base/format';
-import { clamp, contains, lengthNs, SECOND } from '../base/span';
+import { clamp, contains, lengthNs, overlaps, SECOND } from '../base/span';
 import { quantile } from '../base/statistics';
 import { served } from '../diagram/marks/operations';
 import { clockOffsetNs } from '../engine';
@@ -26,11 +26,17 @@ interface Kind extends Pick<Plot, 'title' | 'formatY' | 'yMax'> {
 
 const busy = (run: RunData) => run.operations.length >= OPERATIONS_MIN;
 
-/** While all clients wait, no operation ends; that is an outage, not a gap in the data. */
-function availability(run: RunData, { ended, succeeded, middleNs }: Bin): number | null {
-  if (ended.length) return succeeded.length / ended.length;
-  return run.outages.some((outage) => contains(outage, middleNs)) ? 0 : null;
-}
+/** The share of a bin outside the outages of the group that suffered most. */
+const availability = (run: RunData, reads: boolean) => (bin: Bin) => {
+  const outages = run.outages.filter((outage) => outage.reads === reads && overlaps(outage, bin));
+  const insideNs = ({ fromNs, untilNs }: Span) =>
+    Math.min(untilNs, bin.untilNs) - Math.max(fromNs, bin.fromNs);
+  const downNs = groupBy(outages, (outage) => outage.group).map((own) => sum(own.map(insideNs)));
+  return Math.max(0, 1 - Math.max(0, ...downNs) / lengthNs(bin));
+};
+
+const success = ({ succeeded, ended }: Bin) =>
+  ended.length ? succeeded.length / ended.length : null;
 
 const latencyNs = (rank: number) => (bin: Bin) =>
   quantile(
@@ -38,10 +44,18 @@ const latencyNs = (rank: number) => (bin: Bin) =>
     rank,
   );
 
-const skewedNodes = (run: RunData) =>
-  range(run.nodes.length).filter((node) =>
-    run.clocks[node]?.some((change) => change.offsetNs || change.driftPpb),
+/** The nodes whose clocks are ever wrong, the worst first. */
+function skewedNodes(run: RunData): number[] {
+  const worstNs = run.clocks.map((changes, node) =>
+    changes.reduce(
+      (most, { offsetNs }) => Math.max(most, Math.abs(offsetNs)),
+      Math.abs(clockOffsetNs(run, node, run.endNs)),
+    ),
   );
+  return range(worstNs.length)
+    .filter((node) => worstNs[node] > 0)
+    .sort((a, b) => worstNs[b] - worstNs[a]);
+}
 
 const KINDS: Kind[] = [
   {
@@ -51,11 +65,21 @@ const KINDS: Kind[] = [
     lines: () => [['', (bin) => (bin.succeeded.length * SECOND) / lengthNs(bin)]],
   },
   {
-    title: 'Availability: operations that succeeded',
+    title: 'Availability: time outside an outage',
+    formatY: percent,
+    yMax: 1,
+    applies: (run) => run.outages.length > 0,
+    lines: (run) =>
+      [false, true]
+        .filter((reads) => run.operations.some((each) => each.reads === reads))
+        .map((reads) => [reads ? 'reads' : 'writes', availability(run, reads)]),
+  },
+  {
+    title: 'Success: ended operations that were served',
     formatY: percent,
     yMax: 1,
     applies: busy,
-    lines: (run) => [['', (bin) => availability(run, bin)]],
+    lines: () => [['', success]],
   },
   {
     title: 'Latency of successful operations',
@@ -82,7 +106,7 @@ const KINDS: Kind[] = [
     ],
   },
   {
-    title: 'Clock offsets from true time',
+    title: `Clock offsets from true time, at most the ${CLOCKS_MAX} largest`,
     formatY: offset,
     applies: (run) => skewedNodes(run).length > 0,
     lines: (run) =>
@@ -120,7 +144,7 @@ function binsOf(operations: Operation[], view: Span, binCount: number): Bin[] {
   return bins;
 }
 
-export function runPlots(runs: RunData[], view: Span): Plot[] {
+export function runPlots(runs: RunData[], view: Span, runNames: string[] = []): Plot[] {
   const ended = runs.map((run) =>
     run.operations.filter(
       (each) =>
@@ -129,7 +153,7 @@ export function runPlots(runs: RunData[], view: Span): Plot[] {
   );
   const binCount = clamp(Math.round(ended[0].length / 12), 20, 120);
   const bins = ended.map((operations) => binsOf(operations, view, binCount));
-  const runNames = runs.length > 1 ? ['first run', 'second run'] : [''];
+
   return KINDS.filter((kind) => runs.some(kind.applies)).map((kind) => ({
     ...kind,
     xs: bins[0].map((bin) => bin.middleNs),

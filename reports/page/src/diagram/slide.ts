@@ -1,10 +1,11 @@
 // The current view as an SVG picture for slides: headline, diagrams, steps and hashes.
 import { instant } from '../base/format';
 import type { Palette } from '../styles/palette';
+import { captionFigures, valueIn } from '../words/figures';
 import type { Headline } from '../words/headline';
 import { STORY_LINE, STORY_TYPE, wrap } from './layout/story';
 import { drawScene } from './marks/draw';
-import type { Scene } from './marks/scene';
+import { MARKS, type Mark, type Scene } from './marks/scene';
 import type { Surface, Type } from './surface/surface';
 import { SvgSurface } from './surface/svg';
 
@@ -12,6 +13,24 @@ import { SvgSurface } from './surface/svg';
 export const SLIDE = { width: 1200, height: 540 };
 const MARGIN = 40;
 const BODY: Type = { colour: 'text', size: STORY_TYPE };
+
+/** The legend of the marks that carry no label of their own. */
+const SHAPES: Partial<Record<Mark, string>> = {
+  leader: 'blue bar',
+  'stale leader': 'hollow bar',
+  candidate: 'amber line',
+  down: 'dots',
+  paused: 'dashes',
+  fault: 'shading',
+  succeeded: 'grey box',
+  mismatch: 'grey outline',
+  failed: 'red outline',
+  'in doubt': 'dashed outline',
+  'failed or in doubt': 'red column',
+  'stale read': 'tall red box',
+  cause: 'bold arrow',
+  'lost or held': 'cross',
+};
 
 function drawSteps(surface: Surface, { steps, scale, width }: Scene) {
   const left = width + 100;
@@ -35,17 +54,27 @@ export function slideOf(scenes: Scene[], headline: Headline, palette: Palette): 
     y += 8;
   }
   write(title, { ...BODY, size: 24, bold: true });
+  const marks: Mark[] = [];
+  const figures = captionFigures(scenes.map(({ run }) => run));
   scenes.forEach((scene, i) => {
-    write(headline.runNames[i], { ...BODY, bold: true });
+    const clauses = figures.map((figure) => figure.clause(valueIn(scene.run, figure)));
+    write([headline.runNames[i], ...clauses].join(' · '), { ...BODY, bold: true });
     svg.translate([MARGIN, y], () => {
-      drawScene(svg, scene);
+      marks.push(...drawScene(svg, scene));
       drawSteps(svg, scene);
     });
     y += scene.height;
   });
+  const legend = MARKS.filter((mark) => SHAPES[mark] && marks.includes(mark)).map(
+    (mark) => `${SHAPES[mark]}: ${mark}`,
+  );
+  write(legend.join(' · '), { colour: 'secondary', size: 11 });
   const sources = scenes.map(
     ({ run }) => `seed ${run.result.seed}, hash ${run.result.hash || 'unknown'}`,
   );
-  write(`Fallacy: ${sources.join('; ')}`, { colour: 'secondary', size: 10 });
+  write(`Fallacy, “${scenes[0].run.title}”: ${sources.join('; ')}`, {
+    colour: 'secondary',
+    size: 10,
+  });
   return svg.finish(title, SLIDE.width + 2 * MARGIN, y + MARGIN / 2);
 }

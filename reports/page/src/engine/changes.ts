@@ -1,6 +1,7 @@
 // Every change to a run is one more PATH=VALUE, so a link and a command line can both carry it.
 import { formatDuration, type Scenario } from './scenario';
 import type { LessonStep, Result, Run, RunSpec, TaskResult, WhatIf } from './types';
+import { clean } from './words';
 
 function fateOf({ nodes, messages }: Run, change: Extract<WhatIf, { message: number }>) {
   return {
@@ -54,6 +55,7 @@ export function commandLine(spec: RunSpec): string {
     ...seed,
     ...spec.sets.flatMap((set) => ['--set', set]),
   ]
+    .map((word) => clean(word).replace(/[\n\t]/g, ' ')) // A terminal acts on pasted control characters.
     .map((word) => (/^[\w./=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
     .join(' ');
 }

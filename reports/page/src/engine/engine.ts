@@ -44,7 +44,7 @@ class PageEngine implements Engine {
   readonly runs;
   readonly studies;
   private module?: Promise<WebAssembly.Module>;
-  /** All runs without events share one worker. */
+  /** All runs that are only judged share one worker. */
   private judger?: Remote;
   private judging: Promise<unknown> = Promise.resolve();
 
@@ -88,8 +88,12 @@ class PageEngine implements Engine {
   async checkTask(step: LessonStep, base: RunSpec, attempt: RunSpec) {
     const spec = withExpectation(attempt, step);
     const result = await this.judge(spec);
-    const changes = attempt.sets.filter((set) => !base.sets.includes(set));
-    return gradeTask(step, JSON.parse((await this.jobOf(base)).text), changes, spec, result);
+    const same = attempt.name === base.name && attempt.text === base.text;
+    const scenario = JSON.parse((await this.jobOf(base)).text);
+    const changes = [...attempt.sets];
+    if (!same) changes.push('another scenario');
+    if (result.seed !== `${scenario.seed ?? 1}`) changes.push('another seed');
+    return gradeTask(step, scenario, changes, spec, result);
   }
 
   private entryOf({ name, text }: RunSpec): ManifestEntry | undefined {

@@ -15,7 +15,7 @@ import {
   type RunData,
   type Violation,
 } from './types';
-import { abbreviate } from './words';
+import { abbreviate, limited } from './words';
 
 /** PAGE_EVENTS_MAX in scenarios/page/trace.h */
 export const EVENTS_MAX = 4e6;
@@ -36,7 +36,7 @@ export function toResult({ seed, hash, events, met, checks, metrics }: RawResult
       verdict,
       expected,
       met,
-      detail,
+      detail: abbreviate(detail),
       atNs: at_ns,
       bound: id % 65536 >= FIRST_BOUND,
     })),
@@ -135,7 +135,7 @@ function findViolation(
   return {
     check: check.name,
     summary: head.violation?.summary ?? '',
-    detail: abbreviate(check.detail),
+    detail: check.detail,
     timeNs,
     node: causes.at(-1)?.node ?? -1,
     causes,
@@ -192,10 +192,10 @@ export function toRunData(trace: Trace): RunData {
     messages.flags[row] |= MessageFlag.causal;
   joinOperations(trace);
   const run: RunData = {
-    title,
-    why,
-    lesson,
-    source,
+    title: limited(title),
+    why: limited(why),
+    lesson: limited(lesson),
+    source: limited(source),
     // The chosen system is applied already; applying it again would undo later changes.
     scenario: JSON.stringify(
       { ...head.scenario, $schema: undefined, system: undefined, seed: result.seed },
@@ -214,7 +214,7 @@ export function toRunData(trace: Trace): RunData {
     })),
     groups: head.groups.map((group) => ({ ...EMPTY_GROUP, ...group })),
     result,
-    headline: head.headline?.split('\n').filter(Boolean) ?? [],
+    headline: head.headline?.split('\n').filter(Boolean).map(limited) ?? [],
     story: [],
     violation,
     roles: roleSpans(trace),

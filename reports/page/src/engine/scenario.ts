@@ -1,5 +1,6 @@
 // The parts of a scenario that the page reads itself; scenarios/FORMAT.md has all.
 import type { LessonStep } from './types';
+import { limited } from './words';
 
 type Changes = Record<string, unknown>;
 
@@ -58,12 +59,12 @@ export function lessonSteps(scenario: Scenario): LessonStep[] {
     const kind = STEP_KINDS.find((key) => key in step) ?? 'run';
     return {
       kind,
-      text: step[kind] ?? '',
+      text: limited(step[kind]),
       atNs: parseDuration(step.at),
       forNs: parseDuration(step.for),
-      choices: step.choices ?? [],
+      choices: step.choices?.map(limited) ?? [],
       correct: (step.correct ?? 0) - 1,
-      because: step.because ?? '',
+      because: limited(step.because),
       sets: Object.entries(step.set ?? step.solution ?? {}).map(
         ([path, value]) => `${path}=${formatValue(value)}`,
       ),

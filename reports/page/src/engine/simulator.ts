@@ -22,7 +22,10 @@ const EBADF = 8;
 const NO_MEMORY = 'the browser has too little memory for it';
 
 function failure(lines: string): EngineError {
-  const [message, ...problems] = clean(lines).trim().split('\n');
+  const [message, ...problems] = clean(lines)
+    .replace(/this would start .*--trust.*/g, 'a page cannot run plug-ins or programs')
+    .trim()
+    .split('\n');
   return new EngineError(`The run is not possible: ${message}.`, problems);
 }
 

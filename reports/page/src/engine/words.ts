@@ -6,11 +6,11 @@ export function clean(text: string): string {
   return text.replace(/(?![\n\t])[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '\ufffd');
 }
 
-/** A workload writes 2^32 * client + sequence. This shows the third value of client 1 as "1.3". */
+/** A workload writes 2^32 * client + sequence. This shows the third value of client 1 as "1#3". */
 export function abbreviate(text: string): string {
   return text.replace(/\b\d{10,13}\b/g, (digits) => {
     const sequence = Number(digits) % 2 ** 32;
-    return sequence < 1e6 ? `${Math.floor(Number(digits) / 2 ** 32)}.${sequence}` : digits;
+    return sequence < 1e6 ? `${Math.floor(Number(digits) / 2 ** 32)}#${sequence}` : digits;
   });
 }
 
@@ -97,3 +97,6 @@ export function describeEvent(run: RunData, i: number): string {
   }
   return `${node.name} ${predicate(run, run.groups[node.group], i)}`;
 }
+
+/** Laying out a huge text would freeze the page. */
+export const limited = (text: unknown = '') => String(text).replace(/^(.{2000}).+/s, '$1…');

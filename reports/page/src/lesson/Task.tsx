@@ -4,8 +4,9 @@ import { count, sentence } from '../base/format';
 import { useAsync } from '../base/hooks';
 import type { LessonStep, Run } from '../engine/types';
 import { withSets } from '../link/link';
+import { currentPlace } from '../state/place';
 import { runs } from '../state/runs';
-import { branch, engine } from '../state/session';
+import { addressOf, branch, engine } from '../state/session';
 import { changeSetting, changesOf } from '../whatif/changes';
 import { FaultActions } from '../whatif/FaultActions';
 import { settingName, splitSet } from '../words/premise';
@@ -53,7 +54,10 @@ function Verdict({ run, step, attempt }: StepProps & { attempt: Run }) {
       </p>
       <p class="result actions">
         <code>{value.line}</code>
-        <CopyButton label="Copy the result" text={() => value.line} />
+        <CopyButton
+          label="Copy the result"
+          text={async () => `${value.line}\n${await addressOf(currentPlace.value)}`}
+        />
       </p>
     </>
   );
@@ -84,7 +88,7 @@ export function Task({ run, step }: StepProps) {
         {!attempt && step.faults > 0 && (
           <p class="reason">
             You may add {count(step.faults, 'fault')}. First select a time in the diagram, or type
-            it below.
+            it into the underlined field below the diagram.
           </p>
         )}
       </div>

@@ -12,6 +12,13 @@ const place: Place = {
   query: 'vote n2',
   scope: 'orders-1',
   clocks: true,
+  hiddenClasses: [1],
+  folds: new Map([
+    ['n', true],
+    ['client', false],
+  ]),
+  focus: 0,
+  message: 12,
   embed: true,
   hashes: ['0123abcd', ''],
 };
@@ -46,6 +53,7 @@ test.each([
   ['run=x&seed=18446744073709551616', '64 bits'],
   ['run=x&set=a=1%00b=2', 'PATH=VALUE'],
   ['run=x&json=AAAA', 'damaged'],
+  ['run=x&set=why=%1B[201~', 'control characters'],
   ['seed=1', 'no scenario'],
 ])('the link %s is refused', async (link, words) => {
   await expect(readLink(link)).rejects.toThrow(words);

@@ -2,6 +2,7 @@
 // either returns a valid place or throws an error that says what is wrong.
 import { shorten } from '../base/format';
 import { MS } from '../base/span';
+import type { Folds } from '../diagram/layout/lanes';
 import type { RunSpec, Span } from '../engine/types';
 import { pack, unpack } from './packing';
 
@@ -17,6 +18,11 @@ export interface Place {
   query?: string;
   scope?: string;
   clocks?: boolean;
+  hiddenClasses?: number[];
+  folds?: Folds;
+  /** The run that is inspected, from 0, and its selected message. */
+  focus?: number;
+  message?: number;
   embed?: boolean;
   /** The leading digits of the hashes that the sender saw. */
   hashes?: string[];
@@ -27,8 +33,8 @@ const LENGTH_MAX = 200_000;
 const TIME = '\\d{1,10}(\\.\\d{1,6})?';
 const TEXT = ['[^]{1,200}', 'a text of 1 to 200 characters'];
 const FLAG = ['', 'no value'];
-const SET = ['[^=\\0]+=[^\\0]*', 'PATH=VALUE'];
-const SEED = ['\\d{1,20}', 'a whole number'];
+const SET = ['(?=[^=]+=)[\\P{Cc}\\n\\t]+', 'PATH=VALUE without control characters'];
+const SEED = ['\\d{1,20}', 'a whole number of at most 64 bits'];
 const PACKED = ['[\\w-]+', 'a packed scenario'];
 
 /** For each key, the pattern of its value and the words for that pattern. */
@@ -44,12 +50,17 @@ const KEYS = new Map(
     json2: PACKED,
     seed2: SEED,
     set2: SET,
-    t: [TIME, 'milliseconds'],
-    view: [`${TIME}~${TIME}`, 'FROM~UNTIL in milliseconds'],
+    t: [TIME, 'milliseconds with at most 6 decimals'],
+    view: [`${TIME}~${TIME}`, 'FROM~UNTIL in milliseconds with at most 6 decimals'],
     form: ['story|overview', 'story or overview'],
     step: ['\\d{1,3}', 'the number of a step'],
     find: TEXT,
     scope: TEXT,
+    hide: ['[0-3]', 'a class of messages, 0 to 3'],
+    fold: TEXT,
+    unfold: TEXT,
+    focus: ['[01]', '0 or 1'],
+    message: ['\\d{1,9}', 'the number of a message'],
     clocks: FLAG,
     embed: FLAG,
     hash: ['[0-9a-f]{0,16}', 'hexadecimal digits'],
@@ -82,7 +93,7 @@ function validate(pairs: URLSearchParams) {
   for (const [key, value] of pairs) {
     const [pattern, expected] = KEYS.get(key) ?? [];
     if (!expected) throw new Error(`This link has the unknown key “${shorten(key, 30)}”.`);
-    if (!new RegExp(`^(${pattern})$`).test(value)) {
+    if (!new RegExp(`^(${pattern})$`, 'u').test(value)) {
       throw new Error(`This link has “${shorten(value, 30)}” for “${key}”; expected ${expected}.`);
     }
   }
@@ -123,6 +134,14 @@ export async function readLink(fragment: string): Promise<Place> {
     step: read('step', Number),
     query: read('find', String),
     scope: read('scope', String),
+    hiddenClasses: pairs.getAll('hide').map(Number),
+    folds: new Map(
+      [...pairs]
+        .filter(([key]) => key.endsWith('fold'))
+        .map(([key, name]) => [name, key === 'fold']),
+    ),
+    focus: read('focus', Number),
+    message: read('message', Number),
     clocks: read('clocks', () => true),
     embed: read('embed', () => true),
     hashes: pairs.getAll('hash'),
@@ -154,6 +173,12 @@ export async function writeLink(place: Place): Promise<string> {
   write('step', place.step);
   write('find', place.query || undefined);
   write('scope', place.scope || undefined);
+  write('hide', ...(place.hiddenClasses ?? []));
+  for (const [name, folded] of place.folds ?? []) {
+    if (folded !== undefined) write(folded ? 'fold' : 'unfold', name);
+  }
+  write('focus', second && place.focus);
+  write('message', place.message);
   write('hash', ...(place.hashes ?? []));
   const flags = (['clocks', 'embed'] as const).filter((flag) => place[flag]);
   return [String(pairs).replace(/%2F|%7E/g, decodeURIComponent), ...flags, 'end'].join('&');

@@ -1,7 +1,8 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { Button, setter } from '../base/controls';
-import { count, duration, shorten } from '../base/format';
+import { count, duration, number, shorten } from '../base/format';
 import { messageOf } from '../base/hooks';
+import { EVENTS_MAX } from '../engine/run-data';
 import { runs } from '../state/runs';
 import { engine, open, type Problem, problem, progress, ready, stop } from '../state/session';
 import { StudyReport } from '../study/StudyView';
@@ -33,7 +34,11 @@ function Banner() {
     const { nowNs, events } = progress.value;
     return (
       <div key="progress" class="banner progress actions" aria-busy="true">
-        <p>Simulating… {events > 0 && `${duration(nowNs)}, ${count(events, 'event')}`}</p>
+        <p>
+          Simulating…{' '}
+          {events > 0 &&
+            `${duration(nowNs)}, ${count(events, 'event')}. After ${number(EVENTS_MAX)} the page shows the run so far.`}
+        </p>
         <Button onClick={stop}>Stop</Button>
       </div>
     );

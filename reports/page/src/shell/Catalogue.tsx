@@ -60,10 +60,7 @@ function Entry({ entry, lesson }: { entry: CatalogueEntry; lesson?: boolean }) {
       </>
     );
   return (
-    <a
-      href={`#${new URLSearchParams({ run: entry.name })}${lesson ? '&step=1' : ''}`}
-      onClick={() => scrollTo(0, 0)}
-    >
+    <a href={`#${new URLSearchParams({ run: entry.name })}${lesson ? '&step=1' : ''}`}>
       {entry.title}
       {lesson && entry.course && <small>Lesson {clean(entry.course.lesson)}</small>}
       {!lesson && <small>{shorten(entry.why, 130)}</small>}

@@ -3,6 +3,7 @@ import { Button, CopyButton } from '../base/controls';
 import { count } from '../base/format';
 import { SLIDE, slideOf } from '../diagram/slide';
 import { commandLine } from '../engine';
+import { fileOfSpec } from '../engine/changes';
 import type { Run } from '../engine/types';
 import { currentPlace } from '../state/place';
 import { headline, runs } from '../state/runs';
@@ -15,7 +16,7 @@ type Content = () => string | Promise<Uint8Array>;
 
 async function download(run: Run, extension: string, content: Content) {
   const link = document.createElement('a');
-  link.download = `${run.spec.name.replace(/^.*\/|\.\w+$/g, '').replace(/\W/g, '_')}.${extension}`;
+  link.download = fileOfSpec(run.spec).replace(/^.*\//, '').replace(/json$/, extension);
   link.href = URL.createObjectURL(
     new Blob([(await content()) as BlobPart], { type: 'application/octet-stream' }),
   );
@@ -47,6 +48,7 @@ export function Footer({ run }: { run: Run }) {
       </p>
       {runs.value.map(({ live, result }, i) => (
         <p key={i}>
+          {runs.value.length > 1 && `${headline.value.runNames[i]}. `}
           {live ? 'Simulated in this browser' : 'Read from a recording'}: seed {result.seed},{' '}
           {count(result.events, 'event')},{' '}
           {result.hash ? (

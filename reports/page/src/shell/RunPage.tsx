@@ -148,7 +148,9 @@ export function RunPage({ first }: { first: Run }) {
         ) : (
           <Headline
             onLesson={
-              first.steps.length && runs.value.length === 1 ? () => goToStep(first, 1) : undefined
+              first.live && first.steps.length && runs.value.length === 1
+                ? () => goToStep(first, 1)
+                : undefined
             }
           />
         )}

@@ -13,6 +13,7 @@ import {
   focus,
   folds,
   goTo,
+  hiddenClasses,
   query,
   scope,
   selection,
@@ -47,6 +48,10 @@ export const currentPlace = computed<Place>(() => ({
   query: query.value,
   scope: scope.value,
   clocks: clocks.value,
+  hiddenClasses: hiddenClasses.value,
+  folds: folds.value,
+  focus: focus.value,
+  message: selection.value?.run === runs.value[focus.value] ? selection.value?.message : undefined,
   embed: embedded.value,
   hashes: runs.value.map((run) => run.result.hash.slice(0, HASH_DIGITS)),
 }));
@@ -54,6 +59,11 @@ export const currentPlace = computed<Place>(() => ({
 /** The violation, else the middle of the longest outage, else the first fault. */
 function interestingNs(run: Run): number {
   const outage = [...run.outages].sort((a, b) => lengthNs(b) - lengthNs(a)).at(0);
+  // Lost writes are counted only at the end. They are still in view when the next leader begins.
+  const leaders = run.roles.filter((span) => span.role === 'leader' && span.scope === scope.value);
+  const lostAtEnd =
+    run.result.measures.acked_lost > 0 && (run.violation?.timeNs ?? 0) >= run.durationNs;
+  if (lostAtEnd && leaders.length > 1) return leaders[1].fromNs;
   if (run.violation) return run.violation.timeNs;
   return outage ? outage.fromNs + lengthNs(outage) / 2 : (run.faults[0]?.fromNs ?? run.endNs / 2);
 }
@@ -84,12 +94,15 @@ function chooseTime(place: Place, step: LessonStep | undefined) {
 export function enter(place: Place, opened: Run[]) {
   stopAnimation();
   if (opened[0]?.spec.name !== runs.value[0]?.spec.name) {
-    folds.value = new Map();
     chosenNode.value = -1;
   }
   runs.value = opened;
-  focus.value = opened.length - 1;
-  selection.value = null;
+  folds.value = place.folds ?? new Map();
+  hiddenClasses.value = place.hiddenClasses ?? [];
+  focus.value = Math.min(place.focus ?? 1, opened.length - 1);
+  const run = opened[focus.value];
+  const { message = Infinity } = place;
+  selection.value = message < run?.messages.count ? { run, message } : null;
   prediction.value = null;
   embedded.value = place.embed ?? false;
   query.value = place.query ?? '';

@@ -65,6 +65,7 @@ function show(place: Place, opened: Run[]) {
     }
   });
   closeUnused(previous);
+  scrollTo(0, 0);
 }
 
 /** A later call cancels an earlier one. After a failed change the previous runs stay in view. */
@@ -91,12 +92,17 @@ export const addressOf = async (place: Place) =>
 /** Goes to another place, which begins at the top of the page. */
 export async function open(place: Place) {
   await load({ embed: embedded.value, ...place }, 'change');
-  if (!problem.value) scrollTo(0, 0);
 }
 
 /** Replaces the runs and keeps the view. */
 export function rerun(wanted: RunSpec[]) {
-  const place = { ...currentPlace.value, specs: wanted, hashes: [] };
+  const place = {
+    ...currentPlace.value,
+    specs: wanted,
+    hashes: [],
+    focus: undefined,
+    message: undefined,
+  };
   // A lesson's texts are true only for its own run, and for the changes that it asks for.
   const invited = ['change', 'task'].includes(lessonStep.value?.kind ?? '');
   if (!invited || !sameSpec(wanted[0], specs.value[0])) place.step = undefined;

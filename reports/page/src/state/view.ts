@@ -3,6 +3,7 @@ import { batch, computed, signal } from '@preact/signals';
 import { around, clamp, confine, contains, lengthNs, MS, zoomed } from '../base/span';
 import type { Folds } from '../diagram/layout/lanes';
 import { storyView } from '../diagram/layout/story';
+import { inScope } from '../diagram/marks/roles';
 import { stepTime } from '../engine';
 import type { Run, Span } from '../engine/types';
 import { differenceNs, endNs, runs } from './runs';
@@ -10,12 +11,9 @@ import { differenceNs, endNs, runs } from './runs';
 export const STEP_UNITS = ['event', 'message', 'leadership'] as const;
 export type StepUnit = (typeof STEP_UNITS)[number];
 
-/** The causes that fit on one screen. */
-const STORY_CAUSES = 15;
-
 export const timeNs = signal(0);
 export const view = signal<Span>({ fromNs: 0, untilNs: MS });
-/** The story form, which has even time. */
+/** The story form, which compresses idle time. */
 export const story = signal(false);
 /** A lesson hides everything after this time. */
 export const curtainNs = signal(Infinity);
@@ -45,7 +43,7 @@ export function setView(span: Span) {
 
 export const showAll = () => setView({ fromNs: 0, untilNs: endNs.value });
 
-export function showStory(causeCount = STORY_CAUSES) {
+export function showStory(causeCount?: number) {
   batch(() => {
     story.value = true;
     view.value = storyView(
@@ -75,7 +73,8 @@ export function goTo(targetNs: number) {
 }
 
 export function stepBy(direction: 1 | -1, unit = stepUnit.value) {
-  goTo(stepTime(focusedRun.value, timeNs.value, unit, direction) ?? timeNs.value);
+  const roles = focusedRun.value.roles.filter((span) => inScope(span, scope.value));
+  goTo(stepTime({ ...focusedRun.value, roles }, timeNs.value, unit, direction) ?? timeNs.value);
 }
 
 export function selectMessage(run: Run, message: number | undefined) {

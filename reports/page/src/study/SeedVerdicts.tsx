@@ -1,6 +1,6 @@
 // Verdicts over seeds: a strip for each check that failed, with a tall mark for each failing seed.
 import { Button } from '../base/controls';
-import { count, number, percent, spaced } from '../base/format';
+import { count, number, percent } from '../base/format';
 import { useWidth } from '../base/hooks';
 import { proportion } from '../base/statistics';
 import { Canvas } from '../diagram/Canvas';
@@ -31,7 +31,7 @@ function Strip({ cell, label, failed, onOpen }: Props & { label: string; failed:
     <div ref={ref} class="strip">
       <p class="row">
         <span>
-          <b>{label}</b> failed in {number(failing.length)} of {count(failed.length, 'seed')} (95 %
+          <b>{label}</b> in {number(failing.length)} of {count(failed.length, 'seed')} (95 %
           interval: {percent(low)} to {percent(high)})
         </span>
         {failing.slice(0, SEED_LINKS_MAX).map((seed) => (
@@ -39,6 +39,8 @@ function Strip({ cell, label, failed, onOpen }: Props & { label: string; failed:
             seed {seed}
           </Button>
         ))}
+        {failing.length > SEED_LINKS_MAX &&
+          `and ${failing.length - SEED_LINKS_MAX} more in the strip`}
       </p>
       <Canvas
         role="img"
@@ -58,23 +60,22 @@ export function SeedVerdicts({ cell, onOpen }: Props) {
   const undecided = checks.filter(([, verdicts]) => verdicts.includes('unknown'));
   return (
     <>
+      <Strip
+        cell={cell}
+        label="An expectation was not met"
+        failed={cell.met.map((met) => !met)}
+        onOpen={onOpen}
+      />
       {failing.map(([name, verdicts]) => (
         <Strip
           key={name}
           cell={cell}
-          label={spaced(name)}
+          label={`The check of ${name} was violated`}
           failed={verdicts.map(isFailure)}
           onOpen={onOpen}
         />
       ))}
-      {!failing.length && (
-        <Strip
-          cell={cell}
-          label="The expectations"
-          failed={cell.met.map((met) => !met)}
-          onOpen={onOpen}
-        />
-      )}
+
       {undecided.length > 0 && <p>Some seeds left {count(undecided.length, 'check')} undecided.</p>}
     </>
   );

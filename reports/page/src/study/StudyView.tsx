@@ -2,14 +2,24 @@
 import { useMemo, useState } from 'preact/hooks';
 import { Button, Select } from '../base/controls';
 import { count, number, sentence } from '../base/format';
+import { INTERVAL_COUNT_MIN, median } from '../base/statistics';
 import { Chart } from '../charts/Chart';
+import { clean } from '../engine';
 import type { Cell, RunSpec, Study } from '../engine/types';
 import { withSets } from '../link/link';
 import { isFailure } from '../panels/Results';
 import { Sentences } from '../shell/Headline';
 import { open } from '../state/session';
 import { measureWords } from '../words/descriptions';
-import { cellName, distributionPlot, meanOf, measuresOf, measuring, valuesOf } from './cells';
+import {
+  cellName,
+  distributionPlot,
+  measuresOf,
+  measuring,
+  medianOf,
+  pairedDifferences,
+  valuesOf,
+} from './cells';
 import { SeedVerdicts } from './SeedVerdicts';
 
 interface Props {
@@ -47,24 +57,35 @@ function Extreme({
   );
 }
 
+function Difference({ values, measure }: { values: number[]; measure: string }) {
+  if (values.length < INTERVAL_COUNT_MIN) return null;
+  const signed = (x: number) => (x < 0 ? '−' : '+') + measureWords(measure).format(Math.abs(x));
+  const { value, low, high } = median(values);
+  return (
+    <small>
+      {signed(value)} against the first row ({signed(low)} to {signed(high)})
+    </small>
+  );
+}
+
 function Intervals({ spec, cells, measure }: Props & { measure: string }) {
   const { format } = measureWords(measure);
-  const means = cells.map((cell) => meanOf(cell, measure));
-  const most = Math.max(...means.map((each) => each.high)) || 1;
+  const medians = cells.map((cell) => medianOf(cell, measure));
+  const most = Math.max(...medians.map((each) => each.high)) || 1;
   const share = (value: number) => `${(100 * value) / most}%`;
   return (
     <table class="results intervals" aria-label="Cells">
       <thead>
         <tr>
           <td />
-          <th colSpan={2}>mean, with its 95 % interval</th>
+          <th colSpan={2}>median, with its 95 % interval</th>
           <th>lowest</th>
           <th>highest</th>
         </tr>
       </thead>
       <tbody>
         {cells.map((cell, i) => {
-          const { value, low, high } = means[i];
+          const { value, low, high } = medians[i];
           return (
             <tr key={cell}>
               <th scope="row">
@@ -73,10 +94,16 @@ function Intervals({ spec, cells, measure }: Props & { measure: string }) {
               </th>
               <td>
                 <b>{format(value)}</b>
-                {low < high && (
+                {valuesOf(cell, measure).length >= INTERVAL_COUNT_MIN && (
                   <small>
                     {format(low)} to {format(high)}
                   </small>
+                )}
+                {i > 0 && (
+                  <Difference
+                    values={pairedDifferences(cell, cells[0], measure)}
+                    measure={measure}
+                  />
                 )}
               </td>
               <td class="interval">
@@ -144,18 +171,24 @@ function outcome(cells: Cell[]) {
   const [measure] = measuresOf(cells);
   if (measure && (cells.length > 1 || !cells[0].met.length)) {
     const { label, format } = measureWords(measure);
-    const means = measuring(cells, measure).map((cell) => meanOf(cell, measure).value);
+    const medians = measuring(cells, measure).map((cell) => medianOf(cell, measure).value);
     return {
-      text: `Depending on the settings, the mean ${label} ranges from ${format(Math.min(...means))} to ${format(Math.max(...means))}.`,
+      text: `Depending on the settings, the median ${label} ranges from ${format(Math.min(...medians))} to ${format(Math.max(...medians))}.`,
       bad: false,
     };
   }
-  const [{ seeds, verdicts }] = cells;
+  const [{ seeds, verdicts, met }] = cells;
+  const unmet = met.filter((each) => !each).length;
+  if (unmet)
+    return {
+      text: `An expectation was not met in ${number(unmet)} of ${count(seeds.length, 'seed')}.`,
+      bad: true,
+    };
   const failing = seeds.filter((_, i) =>
     Object.values(verdicts).some((bySeed) => isFailure(bySeed[i])),
   ).length;
   return {
-    text: `A check failed in ${number(failing)} of ${count(seeds.length, 'seed')}.`,
+    text: `Every expectation was met, and a check was violated in ${number(failing)} of ${count(seeds.length, 'seed')}.`,
     bad: failing > 0,
   };
 }
@@ -169,6 +202,9 @@ export function StudyReport({ study }: { study: Study }) {
       <p class="reason">
         <b>{sentence(study.title)}</b> {study.why}
       </p>
+      {study.spec.sets.length > 0 && (
+        <p class="reason">The scenario was changed: {clean(study.spec.sets.join(', '))}.</p>
+      )}
       {study.notices.map((notice) => (
         <p key={notice} class="notice">
           {notice}

@@ -1,7 +1,7 @@
 // The cells of a sweep or a lab: how they are made, filled and summarised.
 import { ascending, lowerBound, unique } from '../base/collections';
 import { percent } from '../base/format';
-import { mean } from '../base/statistics';
+import { median } from '../base/statistics';
 import type { Plot } from '../charts/plot';
 import { clean } from '../engine';
 import type { Cell, Result } from '../engine/types';
@@ -60,14 +60,14 @@ export function measuresOf(cells: Cell[]): string[] {
   return varying ? unique([varying, ...names.sort()]) : names;
 }
 
-/** The mean's interval, cut off where the measure's range ends. */
-export function meanOf(cell: Cell, measure: string) {
-  const { value, low, high } = mean(valuesOf(cell, measure));
-  return {
-    value,
-    low: Math.max(0, low),
-    high: measure.endsWith('_ppm') ? Math.min(1e6, high) : high,
-  };
+export const medianOf = (cell: Cell, measure: string) => median(valuesOf(cell, measure));
+
+/** The differences from another cell, seed by seed. */
+export function pairedDifferences(cell: Cell, base: Cell, measure: string): number[] {
+  const before = new Map(base.seeds.map((seed, i) => [seed, base.measures[measure][i]]));
+  return cell.seeds
+    .map((seed, i) => cell.measures[measure][i] - Number(before.get(seed)))
+    .filter(Number.isFinite);
 }
 
 /** The empirical distribution function of a measure in each cell. */

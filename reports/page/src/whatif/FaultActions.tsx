@@ -5,6 +5,7 @@ import { Button, Select, setter } from '../base/controls';
 import { duration, instant } from '../base/format';
 import { MS, SECOND } from '../base/span';
 import type { Run } from '../engine/types';
+import { lessonStep } from '../state/place';
 import { chosenNode, timeNs } from '../state/view';
 import { tryOut } from './changes';
 
@@ -19,8 +20,12 @@ const NODE_FAULTS = [
 let salt = 0;
 
 export function FaultActions({ run }: { run: Run }) {
-  const nodes = range(run.nodes.length);
-  const node = run.nodes[chosenNode.value] ? chosenNode.value : 0;
+  // Silencing the clients would solve most tasks without teaching anything.
+  const isWorkload = (index: number) => run.groups[run.nodes[index].group].kind === 'client';
+  const nodes = range(run.nodes.length).filter(
+    (index) => lessonStep.value?.kind !== 'task' || !isWorkload(index),
+  );
+  const node = nodes.includes(chosenNode.value) ? chosenNode.value : 0;
   const peers = nodes.filter((other) => other !== node);
   const [chosenPeer, setPeer] = useState(-1);
   const peer = peers.includes(chosenPeer) ? chosenPeer : peers[0];
@@ -31,6 +36,9 @@ export function FaultActions({ run }: { run: Run }) {
   return (
     <fieldset class="actions" disabled={tooLate}>
       {tooLate && <p>Select a time before {instant(run.durationNs)} to add a fault.</p>}
+      {!tooLate && !lessonStep.value && timeNs.value >= (run.violation?.timeNs ?? Infinity) && (
+        <p>To prevent the violation, select an earlier time.</p>
+      )}
       <p class="row">
         <Select
           label="Node"
@@ -50,7 +58,11 @@ export function FaultActions({ run }: { run: Run }) {
       </p>
       <p class="row">
         {NODE_FAULTS.map(([kind, label]) => (
-          <Button key={kind} onClick={() => tryOut(run, { kind, ...fault })}>
+          <Button
+            key={kind}
+            disabled={kind !== 'isolate' && isWorkload(node)}
+            onClick={() => tryOut(run, { kind, ...fault })}
+          >
             {label}
           </Button>
         ))}

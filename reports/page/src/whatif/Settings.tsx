@@ -82,7 +82,7 @@ export function Settings({ run }: { run: Run }) {
       {run.groups
         .filter((group) => group.settings.length + group.bugs.length > 0)
         .map((group) => (
-          <Disclosure key={group.path} title={`All settings of ${group.name}`}>
+          <Disclosure key={group.path} title={`All settings of group ${group.name}`}>
             {rows(group.settings)}
             <Bugs run={run} group={group} on={false} />
           </Disclosure>

@@ -71,8 +71,8 @@ export function WhatIf({ run }: { run: Run }) {
         </>
       ) : (
         <p>
-          This run is a recording, which the page cannot change. Export its scenario, change it, and
-          give both to <code>fallacy report --compare</code>.
+          The page cannot change this run, because it needs native code or could not be repeated.
+          Export its scenario, change it, and give both to <code>fallacy report --compare</code>.
         </p>
       )}
       <Comparisons run={runs.value[0]} />

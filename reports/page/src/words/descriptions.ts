@@ -53,6 +53,7 @@ const UNITS: [suffix: string, format: (value: number) => string][] = [
   ['_ns', duration],
   ['_ppm', (ppm) => percent(ppm / 1e6)],
   ['_bytes', bytes],
+  ['_milli', (milli) => number(milli / 1000)],
   ['_nano_dollars', dollars],
 ];
 

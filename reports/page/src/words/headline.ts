@@ -70,6 +70,8 @@ function contrast(a: RunData, b: RunData, premise: string): Sentence[] {
   if (x && y && x !== y) return both([x, y], [a, b].map(failed));
   const verdict = verdictContrast(a, b);
   if (verdict) return one(verdict, b.violation !== null);
+  if (b.violation && (firstDifference(a, b) ?? 0) > b.violation.timeNs)
+    return one('the change comes too late: the violation has already occurred', true);
   if (b.violation) return one('the violation still occurs at the same time', true);
   const figure = differingFigure(a, b);
   if (!figure) return one('the outcome is the same', false);

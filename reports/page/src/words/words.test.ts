@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleMessages, sampleRun } from '../../tests/sample-run';
 import { MS } from '../base/span';
+import { commandLine } from '../engine';
 import type { Run, Violation } from '../engine/types';
 import { causesOf } from './causes';
 import { emphasis, headlineOf } from './headline';
@@ -98,4 +99,8 @@ test('a story adds an election that its causes omit, and marks it as context', (
     { text: 'n3 becomes leader (context)' },
     ...causes,
   ]);
+});
+
+test('a copied command has no control character that a terminal would act on', () => {
+  expect(commandLine({ name: 'x', sets: ['why=\x1b[201~\x15touch x\n'] })).not.toMatch(/\p{Cc}/u);
 });

@@ -9,6 +9,7 @@ import type { Room } from './scale';
 export const STORY_LINE = 17;
 export const STORY_TYPE = 13;
 const STEP_GAP = 13;
+const FIRST_SCREEN = { width: 490, height: 450 };
 
 /** The times of the causes, and of the sending of their messages. */
 export const storyMoments = (run: RunData): number[] =>
@@ -17,9 +18,17 @@ export const storyMoments = (run: RunData): number[] =>
     ...cause.messages.map((message) => run.messages.sentNs[message]),
   ]);
 
+/** How many of the last causes fit on the first screen of a laptop. */
+function fittingCount(run: RunData): number {
+  const steps = storySteps(run, { fromNs: 0, untilNs: Infinity }, FIRST_SCREEN.width);
+  while (steps.length > 1 && sum(steps.map((step) => step.size)) > FIRST_SCREEN.height)
+    steps.shift();
+  return sum(steps.map((step) => step.causes.length));
+}
+
 /** A view of the last `causeCount` causes of each run, and of the moments in `alsoNs`. */
-export function storyView(runs: RunData[], causeCount: number, alsoNs: number[] = []): Span {
-  const causes = runs.flatMap((run) => causesOf(run).slice(-causeCount));
+export function storyView(runs: RunData[], causeCount?: number, alsoNs: number[] = []): Span {
+  const causes = runs.flatMap((run) => causesOf(run).slice(-(causeCount ?? fittingCount(run))));
   const times = [...causes.map((cause) => cause.timeNs), ...alsoNs];
   return { fromNs: Math.max(0, Math.min(...times) - MS), untilNs: Math.max(...times) + 5 * MS };
 }

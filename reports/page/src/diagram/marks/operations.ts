@@ -2,12 +2,10 @@
 import { groupBy, memoize } from '../../base/collections';
 import type { Operation, RunData } from '../../engine/types';
 import type { PlacedLane } from '../layout/frame';
-import type { Paint, Type } from '../surface/surface';
+import { type Paint, type Type, textWidth } from '../surface/surface';
 import { bar, barThickness, labelBar, type Pen, type Scene, visible } from './scene';
 
 const BIN_PIXELS = 4;
-/** Up to so many operations on a lane, a short box has its text beside it. */
-const LABELS_MAX = 6;
 
 const PAINTS = {
   succeeded: { fill: 'success' },
@@ -37,7 +35,7 @@ const byClient = memoize(
 );
 
 function drawBoxes(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operation[]) {
-  for (const operation of operations) {
+  for (const [i, operation] of operations.entries()) {
     const outcome = operation.endNs > scene.curtainNs ? 'pending' : outcomeOf(operation);
     const span = { fromNs: operation.invokeNs, untilNs: operation.endNs };
     // A stale read is taller, so that it differs from a success without colour.
@@ -56,9 +54,11 @@ function drawBoxes(pen: Pen, scene: Scene, lane: PlacedLane, operations: Operati
       size: 10,
     };
     const inside: Type = operation.stale ? { ...type, colour: 'background' } : type;
+    const gap =
+      scene.scale.pixel(operations[i + 1]?.invokeNs ?? visible(scene).untilNs) - box[0] - box[2];
     if (scene.vertical || box[2] > 40)
       labelBar(pen, scene, box, [operation.text, operation.name], inside, type);
-    else if (operations.length <= LABELS_MAX && box[0] >= scene.scale.start)
+    else if (gap > textWidth(operation.text, type.size) + 8 && box[0] >= scene.scale.start)
       pen.label(operation.text, [box[0] + box[2] + 4, lane.centre], { ...type, halo: true });
   }
 }

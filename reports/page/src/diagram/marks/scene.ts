@@ -114,6 +114,9 @@ export function labelBar(
   const room = scene.vertical ? scene.pitch - thickness - 4 : from + length - start - 12;
   const text = texts.find((each) => textWidth(each, inside.size) <= room);
   if (!text || (scene.vertical && length < 6)) return;
-  if (scene.vertical) pen.label(text, [start + 8, edge + thickness + 4], { ...beside, halo: true });
-  else pen.label(text, [start + 6, edge + thickness / 2 + 0.5], inside);
+  if (scene.vertical) {
+    const type = { ...beside, halo: true };
+    if (!pen.label(text, [start + 8, edge + thickness + 4], type))
+      pen.label(text, [start + 8, edge - 4], { ...type, align: 'end' });
+  } else pen.label(text, [start + 6, edge + thickness / 2 + 0.5], inside);
 }

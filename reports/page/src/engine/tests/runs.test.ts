@@ -62,7 +62,7 @@ test('the uncommitted entries of an old leader diverge', async () => {
     false,
     false,
   ]);
-  expect(logs[0].entries.at(-1)?.text).toMatch(/^write k1 = 2\.\d+$/);
+  expect(logs[0].entries.at(-1)?.text).toMatch(/^write k1 = 2#\d+$/);
 });
 
 test('a violation has the causes and the curve of the command line', async () => {
@@ -122,6 +122,12 @@ test('a task gives a hash that a teacher can check, and refuses other changes', 
   const attempt = whatIf(stale, { kind: 'crash', node: 0, timeNs: 2.2e9 });
   const { solved, hash } = await engine.checkTask(task, stale.spec, attempt);
   expect(solved).toBe(true);
+  for (const cheat of [
+    { ...stale.spec, sets: ['nodes[0].bugs=[]'] },
+    { ...attempt, seed: '8' },
+  ]) {
+    expect((await engine.checkTask(task, cheat, cheat)).solved).toBe(false);
+  }
   expect(native('run', withExpectation(attempt, task))).toMatchObject({ hash, met: true });
   for (const sets of [
     ['nodes[0].bugs=[]'],
@@ -164,7 +170,7 @@ test.each<[Partial<RunSpec>, string]>([
   [{ text: '['.repeat(100_000) }, 'scenario:1:'],
   [{ text: '{}\0' }, 'NUL'],
   [{ seed: '-1' }, 'a seed'],
-  [{ sets: ['plugins=["evil.so"]'] }, 'would start'],
+  [{ sets: ['plugins=["evil.so"]'] }, 'cannot run plug-ins'],
   [{ sets: ['memory=2047MiB'] }, 'no 2047 MiB'],
   [{ sets: ['memory=1MiB', 'duration=1h'] }, 'needs more than 1 MiB'],
 ])('bad input %# is refused with a reason, and the next run works', async (change, words) => {
