@@ -92,7 +92,7 @@ class PageEngine implements Engine {
     const scenario = JSON.parse((await this.jobOf(base)).text);
     const changes = [...attempt.sets];
     if (!same) changes.push('another scenario');
-    if (result.seed !== `${scenario.seed ?? 1}`) changes.push('another seed');
+    if (attempt.seed && attempt.seed !== `${scenario.seed ?? 1}`) changes.push('another seed');
     return gradeTask(step, scenario, changes, spec, result);
   }
 

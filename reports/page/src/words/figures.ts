@@ -45,7 +45,7 @@ export const FIGURES: Figure[] = [
     bad: true,
   },
   {
-    value: (m) => (m.write_outages === 0 ? 0 : m.write_outage_max_ns),
+    value: (m) => m.write_outage_max_ns,
     format: duration,
     label: 'max write outage',
     clause: (ns) => (ns ? `writes stalled for up to ${duration(ns)}` : 'writes never stalled'),
