@@ -21,7 +21,7 @@ except ImportError:
 # What a schema cannot express: names that refer to something elsewhere, and figures that depend on
 # each other.
 ONLY_THE_PROGRAM_KNOWS = re.compile(
-    r"there is no (node|group|zone|region|administrator|fact|choice|command|setting)"
+    r"there is no (node|group|zone|region|administrator|fact|choice|command|setting|system)"
     r"|missing: there are \d"
     r"|(need|needs) \"(regions|zones)\""
     r"|the range is reversed"
@@ -59,6 +59,8 @@ def changed(tree, path, change):
 def mutants(tree):
     """Each place without its value, under a wrong name, and with four other values."""
     for number, path in enumerate(places(tree)):
+        if path[:3] == ("systems", 0, "set") and len(path) > 3:
+            continue  # The key is a path, so only the program knows the type of its value.
         where = "$" + "".join(f"[{json.dumps(key)}]" for key in path)
         yield f"{where} removed", changed(tree, path, lambda parent, key: parent.pop(key))
         if isinstance(path[-1], str):

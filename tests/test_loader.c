@@ -186,7 +186,9 @@ Test(loader, tells_the_checks_of_groups_apart)
     cr_assert_eq(s.plan.check_count, 3);
     for (uint32_t i = 0; i < 3; i++) {
         const struct sim_plan_check *c = &s.plan.checks[i];
-        cr_expect_eq(memcmp(c, &rows[i].check, sizeof *c), 0, "%s", rows[i].name);
+        cr_expect(c->group == rows[i].check.group && c->check == rows[i].check.check &&
+                      c->expected == rows[i].check.expected,
+                  "%s", rows[i].name);
         cr_expect_str_eq(sim_check_name(&s.plan, c->group, c->check).text, rows[i].name);
         cr_expect(sim_check_is_called(&s.plan, c, rows[i].name));
     }

@@ -49,7 +49,7 @@ static void shop_event(void *state, struct sim_env *env, const struct sim_event 
 }
 
 static const char *const message_names[] = {NULL};
-static const struct sim_node_kind shop_kind = {.name = "shop",
+static const struct sim_node_kind shop_kind = {.name = "kiosk",
                                                .summary = "Sells.",
                                                .state_bytes = sizeof(struct shop),
                                                .event = shop_event,
@@ -65,7 +65,7 @@ static void open_shop(void)
 TestSuite(own_operations, .init = open_shop);
 
 #define SHOP                                                                                       \
-    "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"2s\", \"nodes\": [{\"kind\": \"shop\", "   \
+    "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"2s\", \"nodes\": [{\"kind\": \"kiosk\", "  \
     "\"name\": \"s\"}, {\"kind\": \"raft\", \"name\": \"n\", \"count\": 3}], \"clients\": "        \
     "[{\"target\": \"s\", \"count\": 2, "
 #define SCRIPT                                                                                     \
@@ -200,7 +200,7 @@ static void expect_error(const char *text, const char *words)
 Test(own_operations, are_those_of_the_kind_that_is_asked)
 {
     expect_error(SHOP "\"operations\": {\"read\": 1}}]}",
-                 "operations on shop are place_order, orders_of, close");
+                 "operations on kiosk are place_order, orders_of, close");
     expect_error(SHOP "\"operations\": {\"place_ordr\": 1}}]}", "did you mean \"place_order\"");
     expect_error(SHOP "\"script\": [{\"at\": \"1s\", \"write\": {\"key\": 1}}]}]}", "place_order");
     expect_error(SHOP "\"script\": [{\"at\": \"1s\", \"orders_of\": {}}]}]}",

@@ -219,7 +219,7 @@ static const struct sim_knob lesson_step_keys[] = {
 
 static const struct sim_knob system_keys[] = {
     NEED("name", "text", "Its name in tables, and for --set system=NAME."),
-    NEED("set", "pairs", "Paths and their values, as for --set."),
+    NEED("set", "changes", "Paths and their values, as for --set."),
     KEY("published", "text", "Its PACELC class in the literature, such as PA/EL."),
     KEY("note", "text", "What it models, and why it behaves as it does."), END};
 

@@ -7,7 +7,9 @@
 static void put_lists(cJSON *defs)
 {
     schema_all_names(defs, "regions", regions_matrices);
+    cJSON *verdicts = write_object(cJSON_GetObjectItemCaseSensitive(defs, "expect"), "properties");
     for (uint32_t i = 0; i < SIM_CHECK_COUNT; i++) {
+        write_text(write_object(verdicts, sim_check_infos[i].name), "$ref", "#/$defs/verdict");
         schema_name(defs, "check", sim_check_infos[i].name);
     }
     for (uint32_t i = 0; i < sim_metric_count; i++) {

@@ -190,8 +190,10 @@ def vary(seed, catalogue):
                    "pre_vote": True, "check_quorum": True})
     for clients in scenario.get("clients", []):
         clients["timeout"] = ms(3 * timeout)  # Four ways through a leader whose links are slow take 80 delays.
+    # A snapshot takes a round trip for each chunk, so tiny chunks need hundreds of round trips.
+    tiny = any(group.get("config", {}).get("snapshot_chunk") == "64B" for group in scenario["nodes"])
     scenario.update({"title": f"{os.path.basename(path)[:-5]}, varied by seed {seed}", "seed": seed,
-                     "settle": ms(max(20000, 40 * timeout)), "checks": "all"})
+                     "settle": ms(max(20000, 40 * timeout) * (5 if tiny else 1)), "checks": "all"})
     return path, scenario
 
 
