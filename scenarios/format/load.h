@@ -301,6 +301,7 @@ bool load_feature(struct load *l, const struct json_at *at, const struct sim_sel
 
 void load_matrix(struct load *l, const struct json_at *root);
 void load_systems(struct load *l, const struct json_at *root);
+extern const char *const load_reports[]; /* The values of "report"; NULL-terminated. */
 void load_over_seeds(struct load *l,
                      const struct json_at *root); /* load_over_seeds.c; after checks. */
 

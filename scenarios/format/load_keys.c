@@ -89,7 +89,7 @@ static const struct sim_knob scenario_keys[] = {
         "Settings to vary, each with its values: `fallacy lab` runs every combination."),
     KEY("systems", "system+", "Named variants of the scenario: `fallacy lab` compares them all."),
     KEY("system", "text", "The name of the variant to run."),
-    KEY("report", "text", "What `fallacy lab` prints: measures, ladder, pacelc or violations."),
+    KEY("report", "report", "What `fallacy lab` prints: measures, ladder, pacelc or violations."),
     END};
 
 static const struct sim_knob topology_keys[] = {

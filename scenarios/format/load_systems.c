@@ -4,7 +4,7 @@
 
 #define SYSTEMS_MAX 100
 
-static const char *const reports[] = {"measures", "ladder", "pacelc", "violations", NULL};
+const char *const load_reports[] = {"measures", "ladder", "pacelc", "violations", NULL};
 
 static const char *const classes[] = {"PA/EL", "PA/EC", "PC/EL", "PC/EC", "PA*/EL", "PA*/EC", NULL};
 
@@ -71,7 +71,7 @@ void load_systems(struct load *l, const struct json_at *root)
         load_unknown(l, &chosen, "system", &suggestion, "expected the name of one of \"systems\"");
     }
     if (report.json) {
-        load_choice(l, &report, "report", reports, &l->scenario->report);
+        load_choice(l, &report, "report", load_reports, &l->scenario->report);
     }
     struct json_at faults;
     if (l->scenario->report == SCENARIO_PACELC) {

@@ -7,9 +7,12 @@
 static void put_lists(cJSON *defs)
 {
     schema_all_names(defs, "regions", regions_matrices);
+    cJSON *shares =
+        write_object(cJSON_GetObjectItemCaseSensitive(defs, "expect_over_seeds"), "properties");
     cJSON *verdicts = write_object(cJSON_GetObjectItemCaseSensitive(defs, "expect"), "properties");
     for (uint32_t i = 0; i < SIM_CHECK_COUNT; i++) {
         write_text(write_object(verdicts, sim_check_infos[i].name), "$ref", "#/$defs/verdict");
+        write_text(write_object(shares, sim_check_infos[i].name), "$ref", "#/$defs/verdict_shares");
         schema_name(defs, "check", sim_check_infos[i].name);
     }
     for (uint32_t i = 0; i < sim_metric_count; i++) {
@@ -23,6 +26,7 @@ static void put_lists(cJSON *defs)
     for (uint32_t i = 0; i < SIM_SWARM_FAMILY_COUNT; i++) {
         schema_name(defs, "family", sim_swarm_family_name(i));
     }
+    schema_all_names(defs, "report", load_reports);
     schema_all_names(defs, "shape", load_partition_shapes);
 }
 
