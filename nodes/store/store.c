@@ -160,8 +160,8 @@ void store_take_words(struct store_packet *packet, uint64_t *words, uint32_t cou
 struct sim_operation store_take_operation(struct store_packet *packet)
 {
     uint8_t bytes[SIM_OPERATION_BYTES];
-    for (size_t at = 0; at < sizeof bytes; at += 8) {
-        sim_put64(bytes + at, store_take(packet));
+    for (size_t i = 0; i < sizeof bytes / 8; i++) {
+        sim_put64(bytes + 8 * i, store_take(packet));
     }
     struct sim_operation operation;
     sim_operation_decode(&operation, bytes);
