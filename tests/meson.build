@@ -148,6 +148,8 @@ if not get_option('core_only')
 endif
 # Only ./check --all runs these: comparisons over very many cases, and the whole catalogue with snapshots.
 suites = {'election_figures': 'long', 'txn_brute': 'long', 'snapshots': 'snapshots'}
+# The sanitizers skip these, because other tests run the same code under them.
+suites += {'catalogue': ['short', 'plain'], 'implications': ['short', 'plain']}
 # There are many programs to link, and gold takes a third of the time.
 tests_link_args = meson.get_compiler('c').get_linker_id() == 'ld.bfd' and get_option('b_sanitize') == 'none' \
   ? meson.get_compiler('c').get_supported_link_arguments('-fuse-ld=gold') : []
