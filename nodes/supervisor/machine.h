@@ -1,0 +1,105 @@
+/* A node's machine: it runs unmodified Linux programs in virtual time, on x86-64.
+ *
+ * The programs are real processes under ptrace. One thread runs at a time, and the machine answers
+ * its system calls: clocks, random bytes, sockets and files are those of the simulated node. A node
+ * kind boots a machine, starts programs, passes its events on, and reads the notices:
+ *
+ *     machine_event(machine, event);          or machine_input(), then machine_run()
+ *     while (machine_next(machine, &notice))  ...
+ *
+ * The programs see the real file system, but whatever they change is kept on the node's simulated
+ * disk. /data is empty at the first boot. Every node's name resolves to its address.
+ *
+ * A kind that uses a machine lists machine_protocol, and sets `streams`, `hears_closing` and
+ * `stopped`. The machine takes one timer with sim_timers(), and all of the node's disk syncs. */
+#ifndef NODES_SUPERVISOR_MACHINE_H
+#define NODES_SUPERVISOR_MACHINE_H
+
+#include "sim/node.h"
+
+struct machine; /* On the heap, since no snapshot can hold a process. */
+
+/* TCP and UDP between machines. */
+extern const struct sim_protocol machine_protocol;
+
+/* Why programs cannot be supervised here, as a sentence; NULL if they can. */
+const char *machine_unavailable(void);
+
+#define MACHINE_ADDRESS_BYTES 16
+/* A node's IPv4 address: "10.0.0.1" for node 0. */
+void machine_address(uint32_t node, char address[MACHINE_ADDRESS_BYTES]);
+
+struct machine_options {
+    uint32_t cpus;         /* How many the programs are told of, 1 to 64. */
+    uint64_t memory_bytes; /* The limit for all programs together, and again for their files. */
+    /* Real folders in which changes reach the real file system, separated by ':'; may be NULL. */
+    const char *open_folders;
+};
+
+/* Call at SIM_EVENT_BOOT. The disk is as the last crash, kill or wipe left it. The machine keeps
+ * `env`, and may be used only during the node's events. Never NULL: a failure is a notice. */
+struct machine *machine_boot(struct sim_env *env, const struct machine_options *options);
+
+/* Kill all programs and release the machine: for the kind's `stopped`. Accepts NULL. */
+void machine_stop(struct machine *machine);
+
+/* Show the real file or folder `real_path` at the absolute `path`, so that a run does not depend on
+ * where a program is installed. */
+void machine_mount(struct machine *machine, const char *path, const char *real_path);
+
+/* Create a file at the absolute `path`, with its folders, unless it exists. It is durable at once,
+ * as if an administrator had installed it long ago. */
+void machine_install(struct machine *machine, const char *path, const char *text);
+
+/* Start `command` with /bin/sh in `folder`, and return the program's number, from 0. `environment`
+ * is NULL-terminated. A command without shell operators replaces the shell. */
+uint32_t machine_start(struct machine *machine, const char *command, const char *folder,
+                       const char *const *environment);
+
+/* Append to a program's standard input. */
+void machine_input(struct machine *machine, uint32_t program, const void *data, size_t size_bytes);
+
+/* Send a signal to a program's first process. */
+void machine_signal(struct machine *machine, uint32_t program, int signal);
+
+/* Run threads until all wait or a short slice of virtual time is spent. A timer continues. */
+void machine_run(struct machine *machine);
+
+/* If the event is the machine's (its timer, its protocol, a sync, a closed connection, the end of a
+ * pause), handle it, call machine_run() and return true. */
+bool machine_event(struct machine *machine, const struct sim_event *event);
+
+enum machine_notice_kind {
+    MACHINE_OUTPUT,  /* text: a line of standard output, without its end */
+    MACHINE_LOG,     /* text: a line of standard error */
+    MACHINE_ENDED,   /* status: as waitpid() gives it; text: "exited with code 1" */
+    MACHINE_LISTENS, /* status: a TCP port on which the program has begun to listen */
+    MACHINE_REFUSED, /* text: a system call that is not simulated and failed; once for each */
+    /* The machine cannot go on: a limit, an endless loop. text: the rest of a sentence whose
+     * subject is the program, such as "computed for 10 s without a system call". */
+    MACHINE_FAILED,
+};
+
+struct machine_notice {
+    enum machine_notice_kind kind;
+    uint32_t program;
+    int status;
+    const char *text; /* Valid until the next call with this machine. */
+};
+
+/* Take the oldest notice; false if there is none. */
+bool machine_next(struct machine *machine, struct machine_notice *notice);
+
+/* Does no thread want to run before its next input, message or timeout? */
+bool machine_is_idle(const struct machine *machine);
+
+/* Does a thread of the program wait for a timeout? */
+bool machine_has_timeout(const struct machine *machine, uint32_t program);
+
+/* The unfinished line of a program's standard output; NULL if there is none. */
+const char *machine_half_line(struct machine *machine, uint32_t program);
+
+/* Has a call failed because of a disk fault (EIO, ENOSPC) since the boot? */
+bool machine_disk_failed(const struct machine *machine);
+
+#endif
