@@ -171,7 +171,19 @@ def test_latency_tables():
         for heading in headings:
             table = "from;to;{}\na;b;{}\na;c;{}\nb;c;{}\n".format(heading, *times.split())
             assert hash_of("s.json", files={"t.csv": table}) == right, table
+    for times, titles in [
+        ("70500 20000 50000", ["Round trips in microseconds", "Latency (us);;", "Unit:;us", "p50 usec"]),
+        ("0.0705 0.020 0.050", ["May 2024\nTimes in s", "RTT [seconds]"]),
+        ("70.5 20 50", ["From us-east-1 (2024)", "Sites in US", "Pings every 5 s", "The last hour"]),
+    ]:
+        for title in titles:
+            for table in ("{}\nfrom;to;RTT\na;b;{}\na;c;{}\nb;c;{}\n", "{}\n;a;b;c\na;;{};{}\nb;;;{}\n"):
+                text = table.format(title, *times.split())
+                assert hash_of("s.json", files={"t.csv": text}) == right, text
     for table, cause in [
+        ("Times in minutes\n" + TABLE, 't.csv:1: the title "Times in minutes" has no clear unit'),
+        ("Latency us\n" + TABLE, "has no clear unit"),
+        ("Times in us\nfrom,to,RTT (ms)\na,b,7\n", "has no clear unit"),
         ("from,to,RTT (jiffies)\na,b,7\n", 'the heading "RTT (jiffies)" has no clear unit'),
         ("from,to,RTT centiseconds\na,b,7\n", "has no clear unit"),
         ("from,to,rtt_ms (us)\na,b,7\n", "has no clear unit"),

@@ -147,11 +147,21 @@ static size_t word_length(const char *text)
     return length;
 }
 
-/* The unit of a heading such as "RTT (us)" or "rtt_s". NULL if it has an unknown unit, or two. */
-static const char *unit_of(const char *heading)
+static bool is_other_unit(const char *word)
 {
     static const char *const unknown[] = {"second", "secs", "minute", "hour", "tick", "cycle"};
-    const char *unit = NULL;
+    bool found = false;
+    for (size_t i = 0; i < sizeof unknown / sizeof *unknown; i++) {
+        found |= strcasestr(word, unknown[i]) != NULL;
+    }
+    return found;
+}
+
+/* The unit of a heading such as "RTT (us)" or "rtt_s". NULL if it has an unknown unit, or two. The
+ * title's unit counts as one of its own; "" stands for none. */
+static const char *unit_of(const char *heading, const char *of_title)
+{
+    const char *unit = *of_title ? of_title : NULL;
     bool expects_unit = strpbrk(heading, "([") != NULL;
     for (const char *at = heading; *at;) {
         const size_t length = word_length(at);
@@ -169,12 +179,57 @@ static const char *unit_of(const char *heading)
             return NULL;
         }
         unit = named ? named : unit;
-        for (size_t i = 0; i < sizeof unknown / sizeof *unknown; i++) {
-            expects_unit |= strcasestr(word, unknown[i]) != NULL;
+        if (!named && is_other_unit(word)) {
+            if (*of_title) {
+                return NULL;
+            }
+            expects_unit = true;
         }
         at += length ? length : 1;
     }
     return unit || expects_unit ? unit : "ms";
+}
+
+/* Add the unit that a title names to `*unit`, which is "" at first. False if it is unclear. A title
+ * is free text, so "us-east", "US" and "every 5 s" name no unit, and "us" or "s" does only after
+ * "in", "rtt" or a sign such as a bracket. */
+static bool read_title(const char *title, const char **unit)
+{
+    bool announced = true;
+    bool counted = false;
+    for (const char *at = title; *at;) {
+        const size_t length = word_length(at);
+        char word[32] = "";
+        SIM_APPEND(word, "%.*s", (int)length, at);
+        const char *named = unit_named(word);
+        if (length > 0 && !counted && at[length] != '-' && strcmp(word, "US") != 0) {
+            const bool doubtful = strcasecmp(word, "us") == 0 || length == 1;
+            if (named ? (doubtful && !announced) || (**unit && strcmp(named, *unit) != 0)
+                      : announced && at > title && is_other_unit(word)) {
+                return false;
+            }
+            *unit = named ? named : *unit;
+        }
+        if (*at != ' ') {
+            counted = isdigit((unsigned char)*at) && !(at > title && at[-1] == 'p') &&
+                      !(at > title + 1 && at[-2] == 'p');
+            announced = length == 0 || strcasecmp(word, "in") == 0 || strcasecmp(word, "rtt") == 0;
+        }
+        at += length ? length : 1;
+    }
+    return true;
+}
+
+static bool read_titles(struct table *t, const struct csv *row, const char **unit)
+{
+    for (uint32_t i = 0; i < row->count && i < CSV_CELLS_MAX; i++) {
+        if (!read_title(row->cells[i], unit)) {
+            t->csv.line = row->line;
+            return FAIL(t, "the title \"%.40s\" has no clear unit; write (ns), (us), (ms) or (s)",
+                        row->cells[i]);
+        }
+    }
+    return true;
 }
 
 static bool is_pair(const struct csv *row)
@@ -196,11 +251,16 @@ bool regions_read_csv(struct regions *regions, char *text, struct regions_proble
 {
     struct table t = {regions, problem, csv_begin(text), "", "ms"};
     struct csv header = {0};
+    const char *of_title = "";
     *problem = (struct regions_problem){0};
     /* The header is the last row with several names before the first time. Titles may precede it.
      */
     while (csv_next(&t.csv) && !(has_time(&t.csv) && (header.count > 0 || is_pair(&t.csv)))) {
-        if (t.csv.count > 1 && !is_absent(t.csv.cells[1])) {
+        const bool names = t.csv.count > 1 && !is_absent(t.csv.cells[1]);
+        if (!read_titles(&t, names ? &header : &t.csv, &of_title)) {
+            return false;
+        }
+        if (names) {
             header = t.csv;
         }
     }
@@ -210,7 +270,7 @@ bool regions_read_csv(struct regions *regions, char *text, struct regions_proble
     }
     const bool pairs = is_pair(&t.csv);
     t.heading = header.count > 0 ? header.cells[pairs ? 2 : 0] : "";
-    t.unit = unit_of(t.heading);
+    t.unit = unit_of(t.heading, of_title);
     for (uint32_t i = 1; !pairs && i < header.count && i < CSV_CELLS_MAX; i++) {
         if (regions_find(regions, header.cells[i]) < regions->count) {
             return FAIL(&t, "the header has the region \"%.40s\" twice", header.cells[i]);
