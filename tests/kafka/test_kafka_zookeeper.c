@@ -61,7 +61,8 @@ Test(kafka_zookeeper, reports_a_controller_epoch_that_returns_after_zookeeper_lo
 {
     expect_violation("one_controller_an_epoch", 1, FAILOVER,
                      SETS("faults=[{\"at\": \"5s\", \"wipe\": \"all\", \"for\": \"1s\"}]",
-                          "duration=10s", "expect={\"one_controller_an_epoch\": \"violated\"}"));
+                          "checks=[]", "duration=10s",
+                          "expect={\"one_controller_an_epoch\": \"violated\"}"));
 }
 
 /* broker2 takes all partitions, and is killed after the rebalance at about 5 s. */
@@ -69,7 +70,7 @@ Test(kafka_zookeeper, restores_preferred_leaders_only_above_the_imbalance_thresh
 {
 #define IMBALANCED                                                                                 \
     "expect={\"as_documented\": \"holds\", \"offline_partitions\": 0}", "duration=9s",             \
-        "nodes[1].config.auto.leader.rebalance.enable=true",                                       \
+        "checks=[]", "nodes[1].config.auto.leader.rebalance.enable=true",                          \
         "nodes[1].config.topics=--topic t --replica-assignment 1:2", "faults[0].at=4s",            \
         "faults[0].command.of=broker2", "faults[1].at=8s", "faults[1].kill=broker2"
     expect_violation(NULL, 1, FAILOVER, SETS(IMBALANCED));
