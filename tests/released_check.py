@@ -196,6 +196,64 @@ def every_command_takes_every_recording_and_leaves_it_alone(_):
     assert digests() == before
 
 
+def option_values(command, start, end):
+    """The words that a command's help lists between two texts, without those in brackets."""
+    text = " ".join(run(0, f"help {command}").split()).split(start)[1].split(end)[0]
+    return [word for word in re.findall(r"[a-z_]+", re.sub(r"\(.*?\)", "", text)) if word != "or"]
+
+
+def export_refusal(file, name):
+    """Words of the message if the file lacks the facts for a format; None if it has them."""
+    ((purpose, level, text),) = sql(file, "select purpose, level, scenario_text from recording")
+    if name == "scenario":
+        return None
+    if purpose == "sweep":
+        return "sweep"
+    has_facts = level == "trace" if name in ("shiviz", "perfetto") else level != "outcome" and name != "pcap"
+    if not has_facts and "identical" not in run((0, 1), f"replay {file}"):
+        return "--format scenario"
+    if name == "pcap" and "kafka_broker" not in text:
+        return "Kafka"
+    if name in ("edn", "elle") and level != "outcome" and not sql(file, "select 1 from operation"):
+        return "operation"
+    return None
+
+
+@each_release
+def every_recording_is_exported_in_every_format(_):
+    formats = option_values("export", "--format FORMAT edn", "--out FILE")
+    assert {"elle", "csv", "pcap", "scenario"} < set(formats), formats
+    for file in Path().glob("*.db"):
+        for name in ["edn", *formats]:
+            Path("x").unlink(missing_ok=True)
+            refusal = export_refusal(file, name)
+            model = "--model rw-register" if name in ("edn", "elle") else ""
+            if refusal:
+                run(2, f"export {file} --format {name} {model} --out x", refusal)
+                continue
+            run(0, f"export {file} --format {name} {model} --out x")
+            assert Path("x").stat().st_size > 0, (file, name)
+            if name in ("elle", "perfetto"):
+                assert json.loads(Path("x").read_text()), (file, name)
+            elif name == "edn":
+                assert ":type :invoke" in Path("x").read_text(), file
+
+
+@each_release
+def every_command_takes_every_scenario(_):
+    has_page = BUILD.run("report raft.json --out x.html", Path.cwd()).returncode == 0
+    for file in sorted(set(Path().glob("*.json")) - {Path("cluster.json")}):
+        run(0, f"compile {file} --out x.plan")
+        checks = json.loads(run((0, 1), f"run {file} --json"))["checks"]
+        violated = any(check["verdict"] == "violated" for check in checks)
+        run((0, 1), f"sweep {file} --seeds 1..2", "2 seeds")
+        run((0, 1), f"lab {file} --seeds 1..1 --vary ties=sequence", "met")
+        run(0 if violated else 1, f"explain {file}", "violated")
+        run(0 if violated else 2, f"shrink {file} --out x.shrunk")
+        if has_page:
+            run(0, f"report {file} --out x.html")
+
+
 @each_release
 def scenarios_histories_clusters_and_links_load(_):
     for file in Path("catalogue").glob("*.json"):
