@@ -75,6 +75,7 @@ reports_native = files(
   'recording/recording_events.c',
   'recording/recording_file.c',
   'recording/recording_history.c',
+  'recording/recording_service.c',
   'recording/recording_plan.c',
   'recording/recording_world.c',
 )

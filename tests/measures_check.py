@@ -19,7 +19,8 @@ SEEDS = range(1, 1 + int(sys.argv[2] if len(sys.argv) > 2 else 3))
 WORK = tempfile.TemporaryDirectory()
 FOLDER = Path(WORK.name)
 MANUAL = (ROOT / "docs/measures.md").read_text()
-OUTAGES, AVAILABILITY, STALE_READS = re.findall(r"```sql\n(.*?)```", MANUAL, re.DOTALL)
+QUERIES = re.findall(r"```sql\n(.*?)```", MANUAL, re.DOTALL)
+OUTAGES, PRODUCER_OUTAGES, AVAILABILITY, STALE_READS, ACKED_LOST, MISSING_VALUES = QUERIES
 KINDS = ["raft", "multi_paxos", "epaxos", "primary_backup", "dynamo", "zookeeper", "chain", "causal"]
 S = 10**9
 WRITES = {"write": 1}
@@ -160,10 +161,87 @@ def test_the_query_of_the_manual_finds_the_same_availability():
         shares = {what: ppm for _, what, ppm in db.execute(AVAILABILITY)}
         for what in ("write", "read"):
             ppm = values[f"{what}_availability_ppm"]
-            if ppm is not None and not values["operations_waiting"]:
+            if ppm is not None:
                 assert abs(shares[what + "s"] - ppm) <= 2, (scenario, what, shares, ppm)  # Rounding.
                 lowered += ppm < 10**6
     assert lowered > 0
+
+
+def test_the_query_of_the_manual_finds_the_same_availability_with_a_backlog():
+    for kind in KINDS:
+        for seed in SEEDS:
+            rng = random.Random(f"{kind} {seed}")
+            mix = rng.choice([WRITES, {"read": 1}, {"read": 3, "write": 1}])
+            clients = [{"count": 2, "rate": "80/s", "timeout": "1s", "operations": mix}]
+            faults = [random_fault(rng, rng.randint(2000, 8000))][: rng.randint(0, 1)]
+            scenario = store(kind, 12, clients, faults, seed=seed, topology=links("30ms..50ms"), checks=[])
+            values, db = recorded(scenario)
+            (waiting,) = db.execute("select count(*) from backlog").fetchone()
+            assert waiting == values["operations_waiting"] > 0
+            for _, what, ppm in db.execute(AVAILABILITY):
+                assert abs(values[f"{what[:-1]}_availability_ppm"] - ppm) <= 2, (scenario, what, ppm)
+
+
+def random_kafka_runs():
+    for seed in range(4 * len(SEEDS)):
+        rng = random.Random(seed)
+        targets = ["broker", "broker1", "broker1", "p"]
+        faults = [
+            {
+                "at": f"{rng.randint(since, since + 12000)}ms",
+                "for": f"{rng.randint(300, 15000)}ms",
+                rng.choice(["crash", "pause", "isolate", "wipe"]): rng.choice(targets),
+            }
+            for since in (0, 16000)
+        ]
+        producer = {"acks": rng.choice(["1", "all", "0"]), "throughput": rng.choice([2, 50, 400])}
+        if rng.random() < 0.5:
+            producer |= {"request.timeout.ms": 1000, "delivery.timeout.ms": 2000}
+        scenario = {**kafka(35, faults, **producer), "seed": seed}
+        scenario["nodes"][2]["count"] = rng.choice([1, 2])
+        yield scenario
+
+
+def test_the_queries_of_the_manual_find_the_same_outages_and_losses_of_producers():
+    seen = lost = 0
+    for scenario in random_kafka_runs():
+        m, db = recorded(scenario)
+        rows = db.execute(PRODUCER_OUTAGES).fetchall()
+        assert rows == outages(db), (scenario, rows, outages(db))
+        (acked,) = db.execute("select total(count) from produced where what = 'acked'").fetchone()
+        assert acked == m["acked"], scenario
+        assert m["acked_lost"] in (None, *db.execute(ACKED_LOST).fetchone()), scenario
+        seen += len(rows)
+        lost += m["acked_lost"] or 0
+    assert seen > 0 and lost > 0
+
+
+def test_the_query_of_the_manual_finds_the_same_loss():
+    lossy = set()
+    for scenario, rng in random_runs():
+        scenario["clients"][0]["operations"] = WRITES
+        for nodes in ("n", ["n1", "n2"], "n1"):
+            wipe = {"at": f"{rng.randint(4000, 6000)}ms", "wipe": nodes, **rng.choice([{"for": "1s"}, {}])}
+            m, db = recorded({**scenario, "faults": [wipe], "checks": []})
+            (lost,) = db.execute(ACKED_LOST).fetchone()
+            assert lost == (m["acked_lost"] or 0), (scenario, wipe, lost, m["acked_lost"])
+            lossy |= {scenario["nodes"][0]["kind"]} if lost else set()
+    assert lossy == set(KINDS)
+
+
+def test_the_data_at_the_end_shows_the_same_lost_writes():
+    listed = "select operation from operation join lost_write using (client) where acked_ns = return_ns"
+    erase = [{"at": "4s", "wipe": "n", "for": "1s"}]
+    cases = [(kind, erase) for kind in KINDS if kind not in ("dynamo", "chain")]
+    cases.append(("zookeeper", [{"at": "4s", "crash": "n3"}, {**erase[0], "wipe": ["n1", "n2"]}]))
+    for kind, faults in cases:
+        for seed in SEEDS:
+            clients = [{"operations": WRITES, "keys": 10**6, "think": "100ms", "stop": "10s"}]
+            for these in (faults, []):
+                m, db = recorded(store(kind, 14, clients, these, seed=seed, checks=[]))
+                missing = [row[0] for row in db.execute(MISSING_VALUES)]
+                assert missing == sorted(row[0] for row in db.execute(listed)), (kind, seed, these)
+                assert len(missing) == m["acked_lost"] and bool(missing) == bool(these), (kind, seed, these)
 
 
 def test_the_query_of_the_manual_finds_the_same_stale_reads():
@@ -329,6 +407,40 @@ def test_snapshots_do_not_hide_lost_writes():
             "select count(*) from operations where outcome = 'ok' and return_ns < 8.5e9"
         ).fetchone()
         assert m["acked_lost"] == before > 40, threshold
+
+
+def test_a_verdict_does_not_hold_beside_lost_writes():
+    clients = [{"operations": WRITES, "keys": 1, "fixed_keys": True, "think": "100ms"}]
+    for kind in ("dynamo", "primary_backup", "chain", "causal", "zookeeper"):
+        check = "primary_integrity" if kind == "zookeeper" else "no_lost_writes"
+        for fault, lost in ("wipe", True), ("crash", False):
+            if lost or kind in ("dynamo", "zookeeper"):
+                scenario = store(kind, 12, clients, [{"at": "4s", fault: "n", "for": "1s"}], checks=[check])
+                done = run({**scenario, "expect": {check: "violated" if lost else "holds"}}, "--json")
+                assert done.returncode == 0, (kind, fault)
+                assert (json.loads(done.stdout)["metrics"]["acked_lost"] > 0) == lost, (kind, fault)
+
+
+def test_zookeeper_loses_its_writes_if_erased_servers_elect_a_leader():
+    clients = [{"operations": WRITES, "keys": 1000, "think": "50ms"}]
+    for config in ({}, {"snapCount": 10, "commitLogCount": 2}):
+        minority = [{"at": f"{4 + 5 * i}s", "wipe": f"n{i + 1}", "for": "1s"} for i in range(3)]
+        assert measures(store("zookeeper", 25, clients, minority, config=config))["acked_lost"] == 0
+        majority = [{"at": "4s", "crash": "n3"}, {"at": "4s", "wipe": ["n1", "n2"], "for": "1s"}]
+        m, db = recorded(store("zookeeper", 15, clients, majority, config=config, checks=[]))
+        (before,) = db.execute("select count(*) from operations where outcome = 'ok' and return_ns < 4.5e9")
+        assert 0 < before[0] == m["acked_lost"] < m["acked"], (config, before, m["acked_lost"])
+    assert measures(store("zookeeper", 6, clients, [{"at": "4s", "crash": "n"}]))["acked_lost"] is None
+
+
+def test_a_run_without_checks_that_reaches_a_limit_meets_nothing():
+    scenario = store("raft", 5, [{}], checks=[])
+    assert run(scenario).returncode == 0
+    done = run({**scenario, "max_events": 1000})
+    assert done.returncode == 1 and "Every expectation" not in done.stdout and "Incomplete" in done.stdout
+    sweep = [PROGRAM, "sweep", FOLDER / "scenario.json", "--seeds", "1..2", "--junit", FOLDER / "junit.xml"]
+    assert subprocess.run(sweep, capture_output=True, check=False).returncode == 1
+    assert 'tests="1" failures="1"' in (FOLDER / "junit.xml").read_text()
 
 
 def test_stale_reads_of_every_object():

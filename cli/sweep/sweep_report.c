@@ -482,12 +482,14 @@ static void put_junit(const struct sweep_report *report, FILE *out)
         sometimes += is_sometimes(report, i);
         missing += is_missing(report, i);
     }
-    const bool others = result->seeds_done > failures;
+    /* Without checks, a seed that reached a limit has no finding. */
+    const bool limited = check_count(report) == 0 && result->limited > 0;
+    const bool others = result->seeds_done > failures + (limited ? result->limited : 0);
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite name=\"", out);
     put_xml(out, report->request->scenario->file);
     fprintf(out, "\" tests=\"%zu\" failures=\"%zu\" errors=\"%d\" time=\"%.3f\">\n",
-            failures + sometimes + over_seeds + stopped + others, failures + missing, stopped,
-            (double)report->wall_ns / 1e9);
+            failures + sometimes + over_seeds + stopped + others + limited,
+            failures + missing + limited, stopped, (double)report->wall_ns / 1e9);
     if (others) {
         put_case(report, out, "other seeds");
         fputs("/>\n", out);
@@ -504,6 +506,12 @@ static void put_junit(const struct sweep_report *report, FILE *out)
     }
     for (uint32_t i = 0; i < over_seeds; i++) {
         put_over_seeds(report, i, out);
+    }
+    if (limited) {
+        put_case(report, out, "no seed reaches a limit");
+        fputs("><failure message=\"", out);
+        put_xml(out, result->limit_detail);
+        fputs("\"/></testcase>\n", out);
     }
     if (stopped) {
         put_case(report, out, "all seeds");

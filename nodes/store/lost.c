@@ -31,9 +31,14 @@ void store_note_write(void *state, struct sim_checker *checker, const struct sim
     writes->rows[writes->count++] = *row;
 }
 
+static const char erased[] = "all disks of the group were erased afterwards";
+
 void store_judge_write(struct store_writes *writes, struct sim_checker *checker,
                        const struct sim_history_row *row, const char *why)
 {
+    if (!why && (uint64_t)(row - writes->rows) < sim_checker_erased_writes(checker)) {
+        why = erased;
+    }
     writes->judged++;
     if (why) {
         writes->lost++;
@@ -103,6 +108,6 @@ void store_report_lost(const struct store_writes *writes, struct sim_checker *ch
                        known && writes->judged ? writes->lost * SIM_PPM / writes->judged
                                                : SIM_UNMEASURED);
     if (row) {
-        violate(writes, checker, loss);
+        violate(writes, checker, writes->why == erased ? (struct store_loss){0} : loss);
     }
 }

@@ -26,7 +26,8 @@ struct store_writes {
 
 /* The check's `ended`. */
 void store_note_write(void *state, struct sim_checker *checker, const struct sim_history_row *row);
-/* `row` is one of `rows`. `why` is a constant text that says why it is lost; NULL: it is not. */
+/* `row` is one of `rows`. `why` is a constant text that says why it is lost; NULL: it is not,
+ * unless all disks were erased after its acknowledgement. */
 void store_judge_write(struct store_writes *writes, struct sim_checker *checker,
                        const struct sim_history_row *row, const char *why);
 /* Set the figures and the verdict. `loss` is that of `first_lost`. The violation has the time of

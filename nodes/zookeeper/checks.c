@@ -2,6 +2,7 @@
  * sim/check/logs/promises.h need consecutive indices, which zxids are not. */
 #include <inttypes.h>
 
+#include "nodes/zookeeper/lost.h"
 #include "nodes/zookeeper/server.h"
 #include "sim/check/checker.h"
 
@@ -29,9 +30,17 @@ static void total_order_told(void *state, struct sim_checker *checker, const str
     }
 }
 
+struct integrity {
+    struct store_writes writes; /* First, for store_note_write(). */
+    uint64_t committed;
+};
+
 static void integrity_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    uint64_t *committed = state;
+    uint64_t *committed = &((struct integrity *)state)->committed;
+    if (told->tell == ZK_TELL_APPLIED && told->words[0] == 0) {
+        zk_lost_begin(checker, told->node);
+    }
     if (told->tell == ZK_TELL_APPLIED && told->words[1] > *committed) {
         *committed = told->words[1];
     }
@@ -46,6 +55,18 @@ static void integrity_told(void *state, struct sim_checker *checker, const struc
                             ", but 0x%" PRIx64 " is committed",
                             sim_checker_name(checker, told->node), told->words[0], told->words[1],
                             *committed);
+    }
+}
+
+/* Erased servers begin again with epoch 1, which integrity_told() takes for a slow leader's. */
+static void integrity_finish(void *state, struct sim_checker *checker)
+{
+    struct store_writes *writes = &((struct integrity *)state)->writes;
+    zk_lost_judge(writes, checker);
+    if (writes->first_lost) {
+        sim_checker_violate(checker, writes->first_lost->server,
+                            "%s acknowledged a write that is lost: %s",
+                            sim_checker_name(checker, writes->first_lost->server), writes->why);
     }
 }
 
@@ -110,8 +131,13 @@ const struct sim_check_kind zk_checks[ZK_CHECKS] = {
     {.name = "primary_integrity",
      .summary =
          "A new ZooKeeper leader has every transaction that was committed in earlier epochs.",
-     .state_bytes = sizeof(uint64_t),
-     .told = integrity_told},
+     .state_bytes = sizeof(struct integrity),
+     .told = integrity_told,
+     .observed = zk_lost_observed,
+     .ended = store_note_write,
+     .finish = integrity_finish,
+     .figures = store_lost_figures,
+     .figure_count = 1},
     {.name = "unique_epochs",
      .summary = "No ZooKeeper epoch is established twice.",
      .told = epochs_told},

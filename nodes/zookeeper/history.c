@@ -1,4 +1,5 @@
 /* The history of transactions, and the state that results from its committed prefix. */
+#include "nodes/zookeeper/lost.h"
 #include "nodes/zookeeper/server.h"
 
 uint32_t zk_history_count_until(const struct zk_history *h, uint64_t zxid)
@@ -71,7 +72,7 @@ static void trim(struct zk_history *h, struct sim_env *env)
 
 /* ---- Transactions: type 4 | session 8 | origin 8 | body ------------------------------------ */
 
-static struct zk_txn decode(struct zk_bytes bytes)
+struct zk_txn zk_txn_decode(struct zk_bytes bytes)
 {
     struct node_in in = zk_in(bytes);
     struct zk_txn txn = {.type = node_take32(&in)};
@@ -101,7 +102,7 @@ void zk_submit(struct zk_server *s, struct sim_env *env, enum zk_message how,
 
 void zk_sync_returned(struct zk_server *s, struct sim_env *env, struct zk_bytes bytes)
 {
-    const struct zk_txn txn = decode(bytes);
+    const struct zk_txn txn = zk_txn_decode(bytes);
     if (txn.type == ZK_TXN_OPERATION) {
         zk_workload_read(s, env, &txn);
     } else {
@@ -111,7 +112,7 @@ void zk_sync_returned(struct zk_server *s, struct sim_env *env, struct zk_bytes 
 
 static void apply(struct zk_server *s, struct sim_env *env, const struct zk_entry *entry)
 {
-    const struct zk_txn txn = decode(entry->txn);
+    const struct zk_txn txn = zk_txn_decode(entry->txn);
     switch (txn.type) {
     case ZK_TXN_OPEN_SESSION:
         zk_session_open(s, env, entry->zxid, &txn);
@@ -143,8 +144,15 @@ void zk_commit(struct zk_server *s, struct sim_env *env, uint64_t zxid)
 
 /* ---- Snapshots: zxid 8 | tree | (session)... | 0 8 | objects | entries --------------------- */
 
+static uint64_t snapshot_digest(const struct zk_server *s)
+{
+    return sim_mix64(zk_applied_zxid(s)) ^ kv_digest(&s->objects);
+}
+
 void zk_snapshot_put(const struct zk_server *s, struct zk_out *out)
 {
+    sim_observe(out->env, SIM_NOBODY,
+                &(struct zk_observation){ZK_SAW_SNAPSHOT_SAVED, snapshot_digest(s)});
     zk_put64(out, zk_applied_zxid(s));
     zk_tree_encode(&s->tree, out);
     for (uint32_t i = 0; i < s->sessions.count; i++) {
@@ -182,6 +190,8 @@ void zk_snapshot_take(struct zk_server *s, struct sim_env *env, struct node_in *
     }
     const struct zk_bytes objects = zk_take_bytes(in);
     if (kv_decode(&s->objects, env, objects.at, objects.size) == SIM_OK) {
+        sim_observe(env, SIM_NOBODY,
+                    &(struct zk_observation){ZK_SAW_SNAPSHOT_RESTORED, snapshot_digest(s)});
         zk_history_take(&s->history, env, in);
     }
 }

@@ -7,6 +7,7 @@ nodes_sources += files(
   'history.c',
   'journal.c',
   'leader.c',
+  'lost.c',
   'protocol.c',
   'requests.c',
   'server.c',

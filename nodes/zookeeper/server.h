@@ -229,6 +229,7 @@ void zk_history_put(const struct zk_history *h, uint32_t from, uint32_t end, str
 void zk_history_take(struct zk_history *h, struct sim_env *env, struct node_in *in);
 /* Apply the transactions up to `zxid`. */
 void zk_commit(struct zk_server *s, struct sim_env *env, uint64_t zxid);
+struct zk_txn zk_txn_decode(struct zk_bytes bytes);
 /* A snapshot is the replicated state, followed by the entries that are not applied yet. */
 void zk_snapshot_put(const struct zk_server *s, struct zk_out *out);
 void zk_snapshot_take(struct zk_server *s, struct sim_env *env, struct node_in *in);
@@ -275,6 +276,7 @@ void zk_request_finish(struct zk_server *s, struct sim_env *env, uint64_t connec
 void zk_workload_receive(struct zk_server *s, struct sim_env *env,
                          const struct sim_operation *operation);
 void zk_workload_apply(struct zk_server *s, struct sim_env *env, const struct zk_txn *txn);
+bool zk_workload_decode(const struct zk_txn *txn, struct sim_operation *operation);
 void zk_workload_read(struct zk_server *s, struct sim_env *env, const struct zk_txn *txn);
 
 #endif

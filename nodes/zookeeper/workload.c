@@ -3,6 +3,8 @@
  *
  * These clients carry no zxid. Their first operation at a server therefore goes through the log, as
  * the opening of a session does, so that a client that moves does not go back in time. */
+#include "nodes/store/store.h"
+#include "nodes/zookeeper/lost.h"
 #include "nodes/zookeeper/server.h"
 
 static void reply(struct zk_server *s, struct sim_env *env, const struct sim_operation *operation,
@@ -15,7 +17,7 @@ static void reply(struct zk_server *s, struct sim_env *env, const struct sim_ope
     }
 }
 
-static bool decode(const struct zk_txn *txn, struct sim_operation *operation)
+bool zk_workload_decode(const struct zk_txn *txn, struct sim_operation *operation)
 {
     if (txn->body.size != SIM_OPERATION_BYTES) {
         return false;
@@ -28,7 +30,7 @@ void zk_workload_read(struct zk_server *s, struct sim_env *env, const struct zk_
 {
     struct sim_operation operation;
     uint64_t result;
-    if (decode(txn, &operation) && kv_query(&s->objects, &operation, &result)) {
+    if (zk_workload_decode(txn, &operation) && kv_query(&s->objects, &operation, &result)) {
         reply(s, env, &operation, SIM_ANSWER_OK, result);
     }
 }
@@ -38,10 +40,14 @@ void zk_workload_apply(struct zk_server *s, struct sim_env *env, const struct zk
     struct sim_operation operation;
     uint64_t result = 0;
     bool took_effect;
-    if (!decode(txn, &operation)) {
+    if (!zk_workload_decode(txn, &operation)) {
         return;
     }
     const enum sim_answer answer = kv_apply(&s->objects, env, &operation, &result, &took_effect);
+    if (!sim_function_reads(operation.function)) {
+        sim_observe(env, SIM_NOBODY,
+                    &(struct zk_observation){ZK_SAW_WRITE, store_digest(&operation)});
+    }
     if (txn->origin == sim_self(env) && s->step == ZK_BROADCAST) {
         reply(s, env, &operation, answer, result);
     }

@@ -69,7 +69,7 @@ static const char add_views[] = "select sql from sqlite_schema where type = 'vie
 static const char add_tables[] =
     "select sql from sqlite_schema where type = 'table' and not has_column(name, null) "
     "and name not in ('recording', 'scenario_set', 'run', 'checkpoint', 'name', 'node', "
-    "  'setting', 'fault', 'part', 'event') "
+    "  'setting', 'fault', 'part', 'event', 'produced', 'backlog', 'stored', 'lost_write') "
     "and (has_column('node', null) or name not in ('operation', 'outage', 'log'))";
 static const char add_columns[] =
     "select printf('alter table \"%w\" add column \"%w\" %s', t.name, c.name, c.type) "

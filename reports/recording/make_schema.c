@@ -43,8 +43,9 @@ static void execute(sqlite3 *db, const char *sql)
 /* Drop the tables that level outcome does not have. */
 static void drop_history(sqlite3 *db)
 {
-    static const char *const tables[] = {"node",   "setting", "fault", "operation",
-                                         "outage", "part",    "event", "log"};
+    static const char *const tables[] = {"node",     "setting", "fault",  "operation",
+                                         "outage",   "part",    "event",  "log",
+                                         "produced", "backlog", "stored", "lost_write"};
     char sql[64];
     for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
         snprintf(sql, sizeof sql, "drop table %s", tables[i]);

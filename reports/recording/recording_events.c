@@ -226,6 +226,7 @@ enum sim_status recording_events_begin(struct recording *recording)
         recording, "insert into event select sequence, " COLUMNS " from pending_event");
     recording->add_line = recording_prepare(recording, "insert into log values (?, ?, ?, ?)");
     recording->sink.log = record_line;
+    recording_service_begin(recording);
     return recording->failed ? SIM_EIO : SIM_OK;
 }
 
@@ -234,5 +235,7 @@ void recording_events_release(struct recording *recording)
     sqlite3_finalize(recording->append_events);
     sqlite3_finalize(recording->insert_events);
     sqlite3_finalize(recording->add_line);
+    sqlite3_finalize(recording->add_step);
+    sqlite3_finalize(recording->add_loss);
     free(recording->pending);
 }

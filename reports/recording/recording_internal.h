@@ -2,19 +2,31 @@
  *
  *     recording.c         begin, end, outcomes     recording_events.c  event rows, the sink
  *     recording_file.c    the file on disk         recording_plan.c    names, nodes, faults
- *     recording_world.c   the result of a world */
+ *     recording_world.c   the result of a world    recording_service.c producers, losses, backlog
+ */
 #ifndef REPORTS_RECORDING_INTERNAL_H
 #define REPORTS_RECORDING_INTERNAL_H
 
 #include "reports/base/verdict.h"
 #include "reports/recording/recording.h"
 #include "reports/recording/schema.h"
+#include "sim/world/inspect.h"
 
 #include <sqlite3.h>
 
 enum {
     RECORDING_BATCH = 1024,      /* Events that one statement inserts. */
     RECORDING_COMMIT = 64 * 1024 /* Events between two commits at level trace. */
+};
+
+/* A row of the table `produced`. */
+struct recording_step {
+    const char *what; /* NULL: no row. */
+    uint64_t time_ns;
+    uint32_t node;
+    uint64_t count;
+    uint64_t timeout_ns; /* UINT64_MAX: none, like the next. */
+    uint64_t latency_ns;
 };
 
 struct recording {
@@ -45,6 +57,12 @@ struct recording {
     sqlite3_stmt *append_events;
     sqlite3_stmt *insert_events;
     sqlite3_stmt *add_line;
+
+    /* recording_service.c */
+    struct sim_load_sink load_sink;
+    struct recording_step step; /* The latest; it is not written yet. */
+    sqlite3_stmt *add_step;
+    sqlite3_stmt *add_loss;
 };
 
 /* Store an error, unless there is one already. Returns SIM_EIO. With a NULL format, uses SQLite's
@@ -67,6 +85,12 @@ void recording_row(struct recording *recording, sqlite3_stmt *statement, const c
 
 void recording_add_history(struct recording *recording, const struct sim_history_row *rows,
                            size_t count);
+
+/* ---- recording_service.c ------------------------------------------------------------------- */
+
+/* Both are for the levels from history on. */
+void recording_service_begin(struct recording *recording);
+void recording_service_finish(struct recording *recording, const struct sim_world *world);
 
 /* ---- recording_file.c ----------------------------------------------------------------------- */
 

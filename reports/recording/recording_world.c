@@ -45,6 +45,9 @@ static enum sim_status add_result(struct recording *recording, const struct sim_
     result.checkpoints = sim_world_checkpoints(world, &result.checkpoint_count);
     result.history = sim_world_history(world, &result.history_count);
     result.faults = sim_world_faults(world, &result.fault_count);
+    if (recording->level != RECORDING_OUTCOME) {
+        recording_service_finish(recording, world);
+    }
     const enum sim_status status = recording_finish_result(recording, &result);
     free(checks);
     free(measures);

@@ -195,6 +195,35 @@ create table outage (
     from_ns integer not null,
     until_ns integer not null
 );
+create table produced (
+    -- The records of Kafka's producers, which are not in the table `operation`.
+    step integer primary key,    -- In the order of the run.
+    time_ns integer not null,
+    node integer not null,
+    what text not null,          -- 'begun'; one of the ends 'acked', 'sent' (acks=0), 'failed' and
+                                 -- 'in doubt'; or 'stopped': the node or the run ended.
+    count integer not null,      -- Of records; with 'stopped' of those that were still open.
+    timeout_ns integer,          -- With 'begun': when an answer is late.
+    latency_ns integer           -- With an end: of the first record; the others are within 1 us.
+);
+create table backlog (
+    -- The operations of open loops that still waited for a free session at the end.
+    workload text not null,
+    due_ns integer not null
+);
+create table stored (
+    -- The registers and lists of each node that runs at the end, if its kind exposes them.
+    node integer not null,
+    key integer not null,
+    place integer,               -- In a list, from 1; NULL for a register.
+    value integer not null
+);
+create table lost_write (
+    -- The acknowledged writes that were looked up at the end and found lost.
+    client integer not null,     -- The client or producer that got the acknowledgement,
+    acked_ns integer not null,   -- and when: `return_ns` of the operation.
+    count integer not null       -- 1, or the records of a batch.
+);
 create table part (
     -- What a transaction does, in its order, and what it read; what else answers a list is a part of
     -- itself.

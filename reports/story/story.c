@@ -219,6 +219,7 @@ void story_init(struct story *story, const struct sim_plan *plan, struct sim_wor
     story->sink = (struct sim_sink){
         .context = story, .kinds = TOLD | (next ? next->kinds : 0), .record = collect};
     story->sink.log = collect_line;
+    story->sink.load = next ? next->load : NULL;
 }
 
 void story_stop_at(struct story *story, uint64_t event)

@@ -94,6 +94,7 @@ struct sim_sink {
     void (*sent)(void *context, const struct sim_sent *message);
     /* Every sim_observe(); borrowed for the call. NULL: not wanted. */
     void (*observed)(void *context, uint32_t node, const void *observation);
+    const struct sim_load_sink *load; /* sim/world/inspect.h; NULL: not wanted. */
 };
 
 #define SIM_CHECKPOINT_EVERY 4096

@@ -229,7 +229,7 @@ void sim_checker_violate_at(struct sim_checker *checker, uint32_t node, struct s
 void sim_checker_mark_lost(const struct sim_checker *checker, uint32_t node, uint64_t acked_ns,
                            uint32_t count)
 {
-    const struct sim_load_sink *sink = checker->checks->world->load_sink;
+    const struct sim_load_sink *sink = sim_load_sink_of(checker->checks->world);
     if (sink) {
         sink->lost(sink->context, node, acked_ns, count);
     }
@@ -238,10 +238,15 @@ void sim_checker_mark_lost(const struct sim_checker *checker, uint32_t node, uin
 void sim_checker_mark_operation(const struct sim_checker *checker,
                                 const struct sim_history_row *row, uint64_t stale_ns)
 {
-    const struct sim_load_sink *sink = checker->checks->world->load_sink;
-    if (sink) {
+    const struct sim_load_sink *sink = sim_load_sink_of(checker->checks->world);
+    if (sink && sink->marked) {
         sink->marked(sink->context, row, stale_ns);
     }
+}
+
+uint64_t sim_checker_erased_writes(const struct sim_checker *checker)
+{
+    return sim_client_service_erased(checker->checks->world, checker->checks->number);
 }
 
 uint64_t sim_load_gap_ns(const struct sim_checker *checker)

@@ -35,8 +35,11 @@ struct sim_moment sim_checker_moment(const struct sim_checker *checker);
 void sim_checker_violate_at(struct sim_checker *checker, uint32_t node, struct sim_moment moment,
                             const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* For the page's diagram: `count` writes whose acknowledgement reached the client `node` at
- * `acked_ns` are lost. */
+/* The number of writes that the group had acknowledged when all its disks were last erased. */
+uint64_t sim_checker_erased_writes(const struct sim_checker *checker);
+
+/* For recordings and the page's diagram: `count` writes whose acknowledgement reached the client
+ * `node` at `acked_ns` are lost. */
 void sim_checker_mark_lost(const struct sim_checker *checker, uint32_t node, uint64_t acked_ns,
                            uint32_t count);
 /* For the page's diagram: a node's own read or write of a register, which is in no history and has

@@ -169,6 +169,14 @@ uint64_t sim_clients_do(struct sim_world *world, uint32_t server, uint32_t funct
     return sim_add_sat(world->now_ns, sim_client_workload(world, client)->timeout_ns);
 }
 
+uint64_t sim_inspect_backlog_ns(const struct sim_world *world, uint32_t workload, size_t place)
+{
+    const struct sim_workload_state *state = world->workloads ? &world->workloads[workload] : NULL;
+    return state && place < state->due_count
+               ? state->due_ns[(state->due_first + place) & (state->due_capacity - 1)]
+               : SIM_NEVER;
+}
+
 /* Operations that wait for a session have not been drawn yet, so they count as writes and reads in
  * the proportion of those that have. */
 static void count_unstarted(struct sim_world *world, uint32_t index)
@@ -179,8 +187,7 @@ static void count_unstarted(struct sim_world *world, uint32_t index)
     const uint64_t overdue_ns = sim_client_service_overdue_ns(world, asker, workload->timeout_ns);
     uint64_t count = 0;
     for (size_t i = 0; i < state->due_count; i++) {
-        const uint64_t due_ns = state->due_ns[(state->due_first + i) & (state->due_capacity - 1)];
-        count += world->now_ns - due_ns >= overdue_ns;
+        count += world->now_ns - sim_inspect_backlog_ns(world, index, i) >= overdue_ns;
     }
     if (count > 0) {
         const uint64_t writes =

@@ -310,13 +310,9 @@ void sim_client_service_wiped(struct sim_world *world, uint32_t group)
     }
 }
 
-uint64_t sim_client_service_erased(const struct sim_world *world)
+uint64_t sim_client_service_erased(const struct sim_world *world, uint32_t group)
 {
-    uint64_t erased = 0;
-    for (uint32_t group = 0; world->waits && group < world->plan->group_count; group++) {
-        erased += world->waits[group].erased;
-    }
-    return erased;
+    return world->waits ? world->waits[group].erased : 0;
 }
 
 struct sim_unserved sim_world_unserved(const struct sim_world *world)

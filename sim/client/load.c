@@ -37,6 +37,10 @@ __attribute__((flatten)) void sim_load_begin(struct sim_env *env, uint64_t count
         load->begun_ns = env->world->now_ns;
         env->world->metrics.operations += count;
         sim_client_service_asked(env->world, asker_of(env), demand);
+        const struct sim_load_sink *sink = sim_load_sink_of(env->world);
+        if (sink && sink->begun) {
+            sink->begun(sink->context, env->world->now_ns, env->id, count, timeout_ns);
+        }
     }
 }
 
@@ -62,15 +66,19 @@ __attribute__((flatten)) void sim_load_end(struct sim_env *env, enum sim_load_ou
                                    : ok                      ? SIM_ENDED_SENT
                                                              : SIM_ENDED_UNANSWERED;
     sim_client_service_ended(env->world, asker_of(env), ending, latency_ns, latency_ns);
-    const struct sim_load_sink *sink = env->world->load_sink;
+    const struct sim_load_sink *sink = sim_load_sink_of(env->world);
     if (sink) {
-        sink->ended(sink->context, env->id, outcome, latency_ns, attempts);
+        sink->ended(sink->context, env->world->now_ns, env->id, outcome, latency_ns, attempts);
     }
 }
 
 void sim_load_forget(struct sim_env *env)
 {
     struct sim_load *load = &env->load;
+    const struct sim_load_sink *sink = sim_load_sink_of(env->world);
+    if (sink && sink->stopped && load->timeout_ns > 0) {
+        sink->stopped(sink->context, env->world->now_ns, env->id, load->open);
+    }
     if (load->open > 0) {
         advance_period(env);
     }

@@ -114,10 +114,11 @@ void sim_world_metrics(const struct sim_world *world, struct sim_metrics *metric
     metrics->cpu_per_operation_ns = per_operation(metrics, metrics->cpu_busy_ns);
     sim_leadership_metrics(world, metrics);
     add_service(world, metrics);
+    uint64_t erased = 0;
     for (uint32_t group = 0; group < world->plan->group_count; group++) {
         add_figures(world, group, metrics);
+        erased += sim_client_service_erased(world, group);
     }
-    const uint64_t erased = sim_client_service_erased(world);
     if (erased > 0 && (metrics->acked_lost == SIM_UNMEASURED || metrics->acked_lost < erased)) {
         metrics->acked_lost = erased;
     }

@@ -7,9 +7,17 @@ void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink)
     world->trace.sink = sink;
 }
 
-void sim_world_set_load_sink(struct sim_world *world, const struct sim_load_sink *sink)
+bool sim_inspect_item(const struct sim_world *world, uint32_t node, size_t place,
+                      struct sim_item *item)
 {
-    world->load_sink = sink;
+    const struct sim_env *env = &world->nodes[node];
+    const struct sim_replica *replica = node < world->server_count ? env->kind->replica : NULL;
+    if (!replica || !env->up || world->failed || world->out_of_memory ||
+        place >= replica->count(env->state)) {
+        return false;
+    }
+    replica->item(env->state, place, item);
+    return true;
 }
 
 /* It ends a piece early, so that the main loop needs no test of its own. */

@@ -9,17 +9,32 @@
 /* Replace the sink; NULL: none. A snapshot restores the sink that it was taken with. */
 void sim_world_set_sink(struct sim_world *world, const struct sim_sink *sink);
 
-/* Hears of each sim_load_end(), which leaves no record. It must outlive the world. */
+/* The part of a sink that hears of writes that leave no record. Only `ended` and `lost` are
+ * required. */
 struct sim_load_sink {
     void *context;
-    void (*ended)(void *context, uint32_t node, enum sim_load_outcome outcome, uint64_t latency_ns,
-                  uint32_t attempts);
+    /* sim_load_begin() */
+    void (*begun)(void *context, uint64_t now_ns, uint32_t node, uint64_t count,
+                  uint64_t timeout_ns);
+    /* sim_load_end() */
+    void (*ended)(void *context, uint64_t now_ns, uint32_t node, enum sim_load_outcome outcome,
+                  uint64_t latency_ns, uint32_t attempts);
+    /* The node has stopped, or the run has ended, with `count` writes open. */
+    void (*stopped)(void *context, uint64_t now_ns, uint32_t node, uint64_t count);
     /* sim_checker_mark_lost(), of any client. */
     void (*lost)(void *context, uint32_t node, uint64_t acked_ns, uint32_t count);
     /* sim_checker_mark_operation() */
     void (*marked)(void *context, const struct sim_history_row *row, uint64_t stale_ns);
 };
-void sim_world_set_load_sink(struct sim_world *world, const struct sim_load_sink *sink);
+/* After the run: pass the lost writes of kinds with `consensus` to `lost`. The checks of other
+ * kinds have passed theirs to the world's sink. */
+void sim_inspect_lost_writes(const struct sim_world *world, const struct sim_load_sink *sink);
+/* When the operation at `place` of those that wait for a session of the workload was due; SIM_NEVER
+ * after the last. */
+uint64_t sim_inspect_backlog_ns(const struct sim_world *world, uint32_t workload, size_t place);
+/* False after the node's last item, if it is down, and if its kind has no `replica`. */
+bool sim_inspect_item(const struct sim_world *world, uint32_t node, size_t place,
+                      struct sim_item *item);
 
 /* Like sim_world_run(), but stop after the handler that records event number `event`. */
 void sim_inspect_run_to_event(struct sim_world *world, uint64_t until_ns, uint64_t event);

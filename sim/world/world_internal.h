@@ -284,7 +284,6 @@ struct sim_world {
     size_t wait_count;
     uint32_t wait_zones;     /* Number of zones; 0 if all clients are in one. */
     uint32_t wait_workloads; /* Number of workloads; 0 if each has a group of its own. */
-    const struct sim_load_sink *load_sink; /* inspect.h; NULL: none. */
     struct sim_outage *outages;
     size_t outage_count;
     size_t outage_capacity;
@@ -545,7 +544,7 @@ void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *m
  */
 void sim_client_service_wiped(struct sim_world *world, uint32_t group);
 /* The acknowledged writes that were lost in this way, in all groups. */
-uint64_t sim_client_service_erased(const struct sim_world *world);
+uint64_t sim_client_service_erased(const struct sim_world *world, uint32_t group);
 /* The longest wait for a write of a group's clients; SIM_UNMEASURED if they did not wait. */
 uint64_t sim_client_service_gap_ns(const struct sim_world *world, uint32_t group);
 /* The service that the clients of a place got. */
@@ -558,6 +557,12 @@ void sim_client_measure_staleness(struct sim_world *world);
  * later reads need. False, with nothing changed, without memory. */
 bool sim_client_stale_count(struct sim_world *world, size_t end, bool *needed);
 uint64_t sim_checks_lost(struct sim_world *world);
+
+/* NULL: none. */
+static inline const struct sim_load_sink *sim_load_sink_of(const struct sim_world *world)
+{
+    return world->trace.sink ? world->trace.sink->load : NULL;
+}
 
 /* ---- check/checker.c --------------------------------------------------------------------- */
 /* The value of a group's figure, numbered as by sim_kind_figure(). */

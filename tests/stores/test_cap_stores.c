@@ -161,10 +161,7 @@ Test(cap_stores, measure_what_can_be_derived_by_hand)
         {{BOTH_SIDES}, "k_staleness_max", 2, 2},
         /* At db2 the last read misses the write of 6 s. */
         {{BOTH_SIDES, {"clients[0].script[5].to=db2"}}, "stale_reads", 2, 2},
-        {{"scenarios/zookeeper/sync_before_read.json"},
-         "acked_lost",
-         SIM_UNMEASURED,
-         SIM_UNMEASURED},
+        {{"scenarios/zookeeper/sync_before_read.json"}, "acked_lost", 0, 0},
         /* With dots, each of the two clients has one sibling. */
         {{DYNAMO "sibling_explosion.json", {SET "resolve=dotted"}}, "siblings_max", 2, 2},
     };

@@ -153,12 +153,12 @@ Test(ladder, bad_input_is_refused)
 
 #define CLASSIFY "lab scenarios/pacelc/classify.json --jobs 1 --seeds 1..1 "
 
-Test(ladder, pacelc_shows_staleness_and_dollars_but_no_losses_that_nobody_counted)
+Test(ladder, pacelc_shows_staleness_dollars_and_losses)
 {
     EXPECT_EXIT(0, CLASSIFY "--vary system=cops,cassandra_one,zookeeper", "stale t", "dollars");
     squeeze_output();
     EXPECT_SAYS(" cops - PA/EL 100.00 % 100.00 % 100.00 % 100.00 % 0 ");
-    EXPECT_SAYS(" zookeeper - PA*/EL 0.00 % 0.00 % 100.00 % 100.00 % - ");
+    EXPECT_SAYS(" zookeeper - PA*/EL 0.00 % 0.00 % 100.00 % 100.00 % 0 ");
     EXPECT_SAYS(" PA/EL PA/EL 100.00 % 100.00 % 100.00 % 100.00 % 0 ");
 }
 

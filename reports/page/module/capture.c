@@ -176,15 +176,14 @@ static void collect_operation(void *context, const struct sim_history_row *row, 
     }
 }
 
-static void collect_write(void *context, uint32_t node, enum sim_load_outcome outcome,
-                          uint64_t latency_ns, uint32_t attempts)
+static void collect_write(void *context, uint64_t now_ns, uint32_t node,
+                          enum sim_load_outcome outcome, uint64_t latency_ns, uint32_t attempts)
 {
     static const uint32_t outcomes[] = {[SIM_LOAD_ACKED] = SIM_OUTCOME_OK,
                                         [SIM_LOAD_SENT] = SIM_OUTCOME_OK,
                                         [SIM_LOAD_FAILED] = SIM_OUTCOME_FAIL,
                                         [SIM_LOAD_IN_DOUBT] = SIM_OUTCOME_INFO};
     struct page_capture *c = context;
-    const uint64_t now_ns = sim_world_now_ns(c->world);
     const uint64_t begin_ns = latency_ns < now_ns ? now_ns - latency_ns : 0;
     const struct sim_history_row row = {.operation = {.client = node, .function = SIM_WRITE},
                                         .due_ns = begin_ns,
@@ -207,14 +206,15 @@ static void collect_loss(void *context, uint32_t node, uint64_t acked_ns, uint32
 bool page_capture_init(struct page_capture *c, const struct sim_world *world)
 {
     const struct sim_plan *plan = sim_world_plan(world);
-    *c = (struct page_capture){.sink = {.context = c, .kinds = UINT32_MAX, .record = collect},
-                               .load_sink = {.context = c,
-                                             .ended = collect_write,
-                                             .lost = collect_loss,
-                                             .marked = collect_operation},
-                               .world = world,
-                               .node_count = plan->node_count,
-                               .sample_stride = 1};
+    *c = (struct page_capture){
+        .sink = {.context = c, .kinds = UINT32_MAX, .record = collect, .load = &c->load_sink},
+        .load_sink = {.context = c,
+                      .ended = collect_write,
+                      .lost = collect_loss,
+                      .marked = collect_operation},
+        .world = world,
+        .node_count = plan->node_count,
+        .sample_stride = 1};
     c->trace.head = cJSON_CreateObject();
     c->cuts = calloc((size_t)c->node_count * c->node_count, sizeof *c->cuts);
     c->leaders = calloc(c->node_count, sizeof *c->leaders);

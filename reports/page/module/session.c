@@ -135,7 +135,6 @@ bool page_session_record(struct page_session *s)
     page_describe_plan(trace->head, s->scenario, s->world);
     story_init(&s->story, &s->scenario->plan, &s->world, &s->capture.sink);
     sim_world_set_sink(s->world, &s->story.sink);
-    sim_world_set_load_sink(s->world, &s->capture.load_sink);
     if (!run_until(s, SIM_NEVER)) {
         return false;
     }

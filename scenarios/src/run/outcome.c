@@ -29,7 +29,8 @@ bool outcome_met(const struct sim_world *world)
             return false;
         }
     }
-    return true;
+    /* A limit makes verdicts unknown. A run without checks has no verdict that could show it. */
+    return plan->check_count > 0 || sim_world_limit(world) == SIM_LIMIT_NONE;
 }
 
 static const char digits[] = "0123456789";

@@ -3,6 +3,7 @@
  * nodes. A snapshot has the entries that were last applied at its indices. Only for kinds with a
  * `struct sim_consensus`; other kinds have a figure of the same name, or leave it unmeasured. */
 #include "sim/check/ghost.h"
+#include "sim/world/inspect.h"
 
 /* A number for an entry that is never 0. */
 static uint64_t name_of(struct sim_entry_id id)
@@ -171,4 +172,41 @@ uint64_t sim_checks_lost(struct sim_world *world)
         }
     }
     return measured ? lost : SIM_UNMEASURED;
+}
+
+static void pass_lost_writes(const struct sim_checks *checks, const struct sim_load_sink *sink)
+{
+    const struct sim_world *world = checks->world;
+    const struct sim_ghost_group *group = &checks->group;
+    const struct sim_node_kind *kind = sim_plan_group_kind(world->plan, checks->number);
+    struct survivors survivors;
+    find_survivors(checks, &survivors);
+    const bool discarded_are_lost =
+        group->discarded.acked_writes > 0 && lost_of_discarded(checks, &survivors) > 0;
+    for (size_t i = 0; i < world->history_count; i++) {
+        const struct sim_history_row *row = &world->history[i];
+        if (row->group != checks->number || row->outcome != SIM_OUTCOME_OK ||
+            sim_operation_reads(kind, &row->operation)) {
+            continue;
+        }
+        const struct sim_ghost_slot write = {.a = row->operation.client,
+                                             .b = row->operation.sequence};
+        const uint64_t index = sim_ghost_get(&group->effects, write.a, write.b);
+        const bool remembered = (index && sim_ghost_find(group, index)) ||
+                                sim_ghost_get(&group->unapplied_writes, write.a, write.b);
+        if (remembered ? !is_kept(checks, &survivors, &write) : discarded_are_lost) {
+            sink->lost(sink->context, sim_session_node(row->operation.client), row->return_ns, 1);
+        }
+    }
+}
+
+void sim_inspect_lost_writes(const struct sim_world *world, const struct sim_load_sink *sink)
+{
+    for (uint32_t i = 0; i < world->plan->group_count && !world->out_of_memory; i++) {
+        const struct sim_checks *checks = &world->checks[i];
+        const uint64_t lost = checks->group.consensus ? lost_of(checks) : 0;
+        if (lost > 0 && lost != SIM_UNMEASURED) {
+            pass_lost_writes(checks, sink);
+        }
+    }
 }
