@@ -2,8 +2,8 @@
 scenario_data = custom_target('scenario_data',
   input: files('data/aws-2020.csv', 'data/aws-2025.csv', 'data/azure-2026.csv',
                'data/gcp-2020.csv', 'data/ibm-2026.csv', 'data/jitter-cloud.csv',
-               'data/jitter-devices.csv', 'data/jitter-planetlab.csv',
-               'src/schema/values.schema'),
+               'data/jitter-devices.csv', 'data/jitter-planetlab.csv') +
+         (get_option('core_only') ? [] : files('src/schema/values.schema')), # The page prints no schema.
   output: 'scenario_data.c',
   command: [find_program('src/values/embed.py'), '@OUTPUT@', '@INPUT@'])
 

@@ -62,6 +62,16 @@ enum sim_knob_flag {
     SIM_KNOB_OR_CLIENTS = 16, /* Nodes: clients, too. */
 };
 
+/* The page never shows the summary of a knob or of a scenario's key, so its build leaves them out.
+ */
+#ifdef SIM_WITHOUT_KNOB_SUMMARIES
+#define SIM_KNOB_SUMMARY(text) NULL
+#define SIM_KNOB_ROW_END , .summary = NULL
+#else
+#define SIM_KNOB_SUMMARY(text) text
+#define SIM_KNOB_ROW_END
+#endif
+
 struct sim_knob {
     const char *name;    /* In a scenario; NULL: part of the knob before. */
     const char *summary; /* A sentence or more. */
@@ -85,7 +95,8 @@ struct sim_knob {
 /* A row of a table, of a member of a structure. */
 #define SIM_KNOB_ROW(structure, member_type, member, ...)                                          \
     {                                                                                              \
-        .offset = offsetof(structure, member), .size_bytes = sizeof(member_type), __VA_ARGS__      \
+        .offset = offsetof(structure, member), .size_bytes = sizeof(member_type),                  \
+        __VA_ARGS__ SIM_KNOB_ROW_END                                                               \
     }
 
 /* The knobs of an object, and what follows it in the table. */

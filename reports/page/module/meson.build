@@ -20,12 +20,13 @@ foreach source : sim_sources + nodes_sources
 endforeach
 # Newer versions of clang refuse an undeclared function, so older ones must, too.
 page_args = ['-Werror=implicit-function-declaration',
+             '-DSIM_WITHOUT_KNOB_SUMMARIES', '-Wno-initializer-overrides',
              '-D_WASI_EMULATED_SIGNAL', '-I' + get_option('page_cjson')]
 page_libraries = [
   static_library('hot', page_hot, c_args: page_args + ['-flto', '-fno-unroll-loops'],
     override_options: ['optimization=2'], include_directories: root_inc),
   static_library('warm', page_warm, c_args: page_args + '-flto', include_directories: root_inc),
-  static_library('cold', page_cold, c_args: nodes_args, include_directories: root_inc),
+  static_library('cold', page_cold, c_args: [page_args, nodes_args], include_directories: root_inc),
   static_library('entry', 'module.c', 'platform.c', scenarios_portable, reports_portable, scenario_data,
     c_args: page_args + '-Oz', include_directories: root_inc),
   page_cjson,

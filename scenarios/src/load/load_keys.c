@@ -9,26 +9,28 @@
  * '*' an array of them, with a '+' of at least one. */
 #define KEY(key, value, text)                                                                      \
     {                                                                                              \
-        .type = SIM_KNOB_OTHER, .name = key, .definition = value, .summary = text                  \
+        .type = SIM_KNOB_OTHER, .name = key, .definition = value,                                  \
+        .summary = SIM_KNOB_SUMMARY(text)                                                          \
     }
 #define KEY_WITH(key, other, value, text)                                                          \
     {                                                                                              \
-        .type = SIM_KNOB_OTHER, .name = key, .needs = other, .definition = value, .summary = text  \
+        .type = SIM_KNOB_OTHER, .name = key, .needs = other, .definition = value,                  \
+        .summary = SIM_KNOB_SUMMARY(text)                                                          \
     }
 #define NEED(key, value, text)                                                                     \
     {                                                                                              \
         .type = SIM_KNOB_OTHER, .flags = SIM_KNOB_REQUIRED, .name = key, .definition = value,      \
-        .summary = text                                                                            \
+        .summary = SIM_KNOB_SUMMARY(text)                                                          \
     }
 #define COUNT(key, low, high, usual, text)                                                         \
     {                                                                                              \
         .type = SIM_KNOB_COUNT, .name = key, .minimum = low, .maximum = high, .standard = usual,   \
-        .summary = text                                                                            \
+        .summary = SIM_KNOB_SUMMARY(text)                                                          \
     }
 #define NEED_COUNT(key, low, high, text)                                                           \
     {                                                                                              \
         .type = SIM_KNOB_COUNT, .flags = SIM_KNOB_REQUIRED, .name = key, .minimum = low,           \
-        .maximum = high, .summary = text                                                           \
+        .maximum = high, .summary = SIM_KNOB_SUMMARY(text)                                         \
     }
 #define LIST(...)                                                                                  \
     (const char *const[])                                                                          \
@@ -37,7 +39,8 @@
     }
 #define CHOICE(key, text, ...)                                                                     \
     {                                                                                              \
-        .type = SIM_KNOB_CHOICE, .name = key, .summary = text, .choices = LIST(__VA_ARGS__)        \
+        .type = SIM_KNOB_CHOICE, .name = key, .summary = SIM_KNOB_SUMMARY(text),                   \
+        .choices = LIST(__VA_ARGS__)                                                               \
     }
 #define END                                                                                        \
     {                                                                                              \
