@@ -156,6 +156,7 @@ sim_sources = files(
   'world/inspect.c',
   'world/limit.c',
   'world/node.c',
+  'world/program.c',
   'world/world.c',
 )
 sim_lib = static_library('sim', sim_sources,

@@ -102,6 +102,9 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     char detail[SIM_DETAIL_MAX];
     sim_world_stop_text(world, detail);
     result_json_limit(object, sim_world_limit(world), detail);
+    if (*sim_world_notes(world)) {
+        (void)cJSON_AddStringToObject(object, "notes", sim_world_notes(world));
+    }
     (void)cJSON_AddItemToObject(object, "checks", checks_json(world));
     (void)outcome_checks_off(sim_world_plan(world), add_name,
                              cJSON_AddArrayToObject(object, "checks_off"));

@@ -387,15 +387,34 @@ static void print_lines(const struct story *story, const struct sim_world *world
     fputs(story->line_count > 0 ? "\n" : "", stream);
 }
 
+/* Programs for Maelstrom expect a partition to drop messages, but streams only delay them. */
+static void print_notes(const struct sim_world *world, const struct sim_metrics *metrics,
+                        void *stream)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    bool programs = false;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        programs |= strcmp(plan->nodes[plan->groups[g].first_node].kind->name, "process") == 0;
+    }
+    fputs(sim_world_notes(world), stream);
+    if (programs && metrics->messages_retransmitted > 0) {
+        (void)fputs(
+            "Streams retransmitted lost messages. To drop them, as Maelstrom does, give the "
+            "links \"transport\": \"datagram\".\n",
+            stream);
+    }
+}
+
 void story_print(const struct story *story, const struct sim_world *world, bool verbose,
                  void *stream)
 {
     char text[32];
-    print_verdicts(world, verbose, stream);
-    fputs("\n", stream);
-    print_lines(story, world, verbose, stream);
     struct sim_metrics metrics;
     sim_world_metrics(world, &metrics);
+    print_verdicts(world, verbose, stream);
+    print_notes(world, &metrics, stream);
+    fputs("\n", stream);
+    print_lines(story, world, verbose, stream);
     fprintf(stream, "Measures over %s of simulated time\n",
             story_time(sim_world_now_ns(world), text));
     print_operations(&metrics, sim_world_now_ns(world), stream);

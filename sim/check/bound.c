@@ -88,6 +88,12 @@ static void judge(struct sim_world *world, const struct sim_plan_check *check,
                                 : "the run had no operation to measure";
         return;
     }
+    if (world->real_clock && (unit == SIM_UNIT_NS || !sim_bound_holds(bound, value))) {
+        state->judged = true;
+        state->verdict = SIM_UNKNOWN;
+        (void)snprintf(state->detail, sizeof state->detail, SIM_CHECK_REAL_CLOCK);
+        return;
+    }
     char text[3][64] = {"", "", ""};
     const bool exact = unit == SIM_UNIT_NANO_DOLLARS || is_near(value, bound->value) ||
                        is_near(value, bound->high);
@@ -121,7 +127,9 @@ void sim_bounds_finish(struct sim_world *world)
                            "the run ended before this could be measured");
         } else {
             judge(world, check, &bound->state, &metrics);
-            sim_check_conclude(&world->checks[0], &bound->state);
+            if (!bound->state.judged) {
+                sim_check_conclude(&world->checks[0], &bound->state);
+            }
         }
     }
 }

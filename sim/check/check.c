@@ -205,7 +205,9 @@ void sim_checks_node_failed(struct sim_checks *checks, uint32_t node, const char
 
 void sim_checks_liveness(struct sim_checks *checks, uint32_t verdict, const char *detail)
 {
-    sim_check_judge(checks, SIM_CHECK_LIVENESS, verdict, detail);
+    const bool unknown = verdict == SIM_STUCK && checks->world->real_clock;
+    sim_check_judge(checks, SIM_CHECK_LIVENESS, unknown ? SIM_UNKNOWN : verdict,
+                    unknown ? SIM_CHECK_REAL_CLOCK : detail);
 }
 
 /* ---- The end ---------------------------------------------------------------------------- */

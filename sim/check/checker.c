@@ -176,7 +176,7 @@ void sim_checkers_finish(struct sim_checks *checks)
             sim_check_forget_names(checks);
             c->kind->finish(c->state, c);
         }
-        if (c->enabled) {
+        if (c->enabled && !c->verdict.judged) {
             sim_check_conclude(checks, &c->verdict);
         }
     }
@@ -200,6 +200,13 @@ static void violate(struct sim_checker *checker, uint32_t node, struct sim_momen
 {
     struct sim_check_state *state = &checker->verdict;
     if (!checker->enabled || state->violated || checker->checks->world->out_of_memory) {
+        sim_check_forget_names(checker->checks);
+        return;
+    }
+    if (checker->kind->asks && checker->checks->world->real_clock) {
+        state->judged = true;
+        state->verdict = SIM_UNKNOWN;
+        (void)snprintf(state->detail, sizeof state->detail, SIM_CHECK_REAL_CLOCK);
         sim_check_forget_names(checker->checks);
         return;
     }
@@ -296,6 +303,12 @@ void *sim_checker_alloc(struct sim_checker *checker, size_t size_bytes)
 uint64_t sim_checker_now_ns(const struct sim_checker *checker)
 {
     return checker->checks->world->now_ns;
+}
+
+uint64_t sim_checker_end_ns(const struct sim_checker *checker)
+{
+    const struct sim_plan *plan = checker->checks->world->plan;
+    return sim_add_sat(plan->duration_ns, plan->settle_ns);
 }
 
 bool sim_checker_had_time(const struct sim_checker *checker, uint32_t node, uint32_t function)

@@ -81,6 +81,8 @@ bool sim_checker_had_time(const struct sim_checker *checker, uint32_t node, uint
 /* The state of a node of these groups, to be read by checks that know its kind; NULL while it is
  * down. */
 const void *sim_checker_state(const struct sim_checker *checker, uint32_t node);
+/* When the time `settle` is up. */
+uint64_t sim_checker_end_ns(const struct sim_checker *checker);
 /* When a power cut or a wipe last took written data from the node's disk; 0: never. */
 uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node);
 /* When the node's process last ended, for any reason; 0: never. */

@@ -230,6 +230,9 @@ struct sim_checks { /* Of one group. */
 
 /* ---- check.c ------------------------------------------------------------------------------ */
 
+/* The detail of a verdict that sim_uses_real_clock() makes unknown. */
+#define SIM_CHECK_REAL_CLOCK "not judged, because a program's timers use the real clock"
+
 #define SIM_CHECK_BIT(check) (UINT64_C(1) << (check))
 
 static inline bool sim_check_watched(const struct sim_checks *checks, uint32_t check)

@@ -76,6 +76,9 @@ void sim_world_fail(struct sim_world *world, const char *why);
 /* The node whose code is running, SIM_NOBODY between events. */
 uint32_t sim_world_current_node(const struct sim_world *world);
 
+/* The sentences of sim_note(), each with its end of line; "" if there are none. */
+const char *sim_world_notes(const struct sim_world *world);
+
 uint64_t sim_world_now_ns(const struct sim_world *world);
 uint64_t sim_world_hash(const struct sim_world *world);
 uint64_t sim_world_events(const struct sim_world *world); /* Records in the trace. */
