@@ -235,6 +235,45 @@ const struct command commands[] = {
      LINES("kafka import --topics scenarios/kafka/K33/topics.txt --racks "
             "scenarios/kafka/K33/racks.txt --out cluster.json",
         "kafka what-if cluster.json"), command_kafka},
+    {own, "maelstrom", "test --bin FILE [OPTION]... [ARGUMENT]...",
+     "Tests a program with Maelstrom's command line, in virtual time.",
+     OPTIONS({NULL, "test", "run one of Maelstrom's workloads"},
+        {"bin", "FILE", "the program of each node; it gets the arguments"},
+        {"workload", "NAME", "or -w: echo, unique-ids, broadcast, g-set, g-counter, pn-counter, "
+            "kafka, lin-kv (the default), txn-list-append or txn-rw-register"},
+        {"node-count", "N", "the number of nodes, named from n0 (default: n1 to n5)"},
+        {"nodes", "NAMES", "the nodes, named from n0 or n1, such as n1,n2,n3"},
+        {"node", "NAME", "or -n: one node; repeatable"},
+        {"time-limit", "SECONDS", "how long clients send requests (default: 60)"},
+        {"rate", "N", "requests per second, if answers are quick (default: 5)"},
+        {"concurrency", "N", "the number of clients; 2n is two for each node (default: 1n)"},
+        {"latency", "MILLISECONDS", "the mean latency between nodes (default: 0)"},
+        {"latency-dist", "NAME", "constant (the default), uniform or exponential"},
+        {"nemesis", "partition", "partition the nodes at random; messages are dropped"},
+        {"nemesis-interval", "SECONDS", "the mean length of a partition, and of the time between "
+            "two (default: 10)"},
+        {"topology", "NAME", "for broadcast: grid (the default), line, ring, total, tree, tree2, "
+            "tree3 or tree4"},
+        {"consistency-models", "NAMES", "for transactions: strict-serializable (the default), "
+            "strong-session-serializable, serializable, snapshot-isolation, read-committed or "
+            "read-uncommitted"},
+        {"availability", "SHARE", "the share of requests that must succeed: 0 to 1, or total"},
+        {"key-count", "N", "the number of keys in use at a time (default: 3; for lin-kv, one for "
+            "every 2n clients)"},
+        {"max-writes-per-key", "N", "for kafka: the mean length of a log (default: 16)"},
+        {"max-txn-length", "N", "has no effect: a transaction has up to 4 parts"},
+        {"test-count", "N", "run up to N consecutive seeds, until one fails (default: 1)"},
+        {"log-stderr", NULL, "print what the programs write to stderr"},
+        {"log-net-send", NULL, "has no effect: `run --level trace` records messages"},
+        {"log-net-recv", NULL, "has no effect"},
+        {"seed", "N", "the seed (default: a random one)"}, SET,
+        {"out", "FILE.db", "record the run in an SQLite file"},
+        {"store", "FOLDER", "where to write the scenario (default: store)"}),
+     LINES("The command writes a scenario, prints it, and runs it as `run --trust` does.",
+        "The exit codes are Maelstrom's: 0 if the test is valid, 1 if it is invalid, 2 if that is "
+            "unknown, 254 for bad arguments, and 255 if a file cannot be written."),
+     LINES("maelstrom test -w broadcast --bin nodes/process/example/gossip.py --node-count 3 "
+            "--time-limit 10 --nemesis partition"), command_maelstrom},
     {learning, "list", "TOPIC [NAME] [OPTION]...",
      "Lists the scenarios, node kinds, faults, checks and measures.",
      OPTIONS({NULL, "scenarios [FOLDER]", "the scenarios below a folder (default: the catalogue)"},

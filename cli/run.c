@@ -26,6 +26,7 @@ struct run_request {
     bool json;
     bool verbose;
     bool twice; /* --check-determinism */
+    struct run_observer observer;
 };
 
 static bool read_request(struct run_request *request, int argc, char **argv)
@@ -161,7 +162,7 @@ static int run_recorded(const struct run_request *request, const struct scenario
     const uint64_t seed = request->seed_given ? request->seed : scenario->plan.seed;
     runner->keeps_history = request->out && request->level != RECORDING_OUTCOME;
     const uint64_t expected_hash = request->twice ? hash_of_run(scenario, seed, runner) : 0;
-    const struct sim_sink *sink = NULL;
+    const struct sim_sink *sink = request->observer.sink;
     struct recorder recorder = {.recording = NULL};
     if (request->out && !recorder_open(&recorder, request->out, scenario, &request->sets, seed,
                                        request->level, &sink)) {
@@ -196,6 +197,9 @@ static int run_recorded(const struct run_request *request, const struct scenario
     result.recorded = request->out && closed;
     if (!request->json) {
         print_result(request, scenario, &story, &result);
+        if (request->observer.ended) {
+            request->observer.ended(request->observer.context, world);
+        }
     } else {
         cJSON *object = result_json_run(scenario, world, wall_ns, result.met);
         (void)cJSON_AddBoolToObject(object, "stopped", result.stopped);
@@ -215,24 +219,41 @@ static int run_recorded(const struct run_request *request, const struct scenario
     return result.met && !result.differs ? EXIT_MET : EXIT_UNMET;
 }
 
-int command_run(int argc, char **argv)
+static int load_and_run(const struct run_request *request)
 {
-    struct run_request request = {0};
     struct scenario scenario;
     struct runner runner = {0};
     int code = EXIT_INPUT;
-    if (!read_request(&request, argc, argv)) {
-        return EXIT_INPUT;
-    }
-    if (scenario_load(&scenario, request.file, request.sets.items, request.sets.count) != SIM_OK) {
+    if (scenario_load(&scenario, request->file, request->sets.items, request->sets.count) !=
+        SIM_OK) {
         errors_of_scenario(&scenario);
     } else if (!runner_init_watched(&runner, &scenario.plan)) {
-        errors_in(request.file, 0, "%s", runner.problem);
+        errors_in(request->file, 0, "%s", runner.problem);
     } else {
-        code = run_recorded(&request, &scenario, &runner);
+        code = run_recorded(request, &scenario, &runner);
     }
     runner_release(&runner);
     scenario_release(&scenario);
+    return code;
+}
+
+int command_run_file(const char *file, const char **sets, size_t set_count, const char *out,
+                     const struct run_observer *observer)
+{
+    return load_and_run(&(struct run_request){.file = file,
+                                              .sets = {sets, set_count},
+                                              .out = out,
+                                              .level = RECORDING_HISTORY,
+                                              .observer = *observer});
+}
+
+int command_run(int argc, char **argv)
+{
+    struct run_request request = {0};
+    if (!read_request(&request, argc, argv)) {
+        return EXIT_INPUT;
+    }
+    const int code = load_and_run(&request);
     free(request.sets.items);
     return code;
 }

@@ -125,6 +125,7 @@ if not get_option('core_only')
     'kafka/kafka_traces': [nodes_dep, cjson_dep],
     'kafka/kafka_zookeeper': [cli_dep],
     'kafka/zookeeper': [cli_dep],
+    'plugins/maelstrom': [cli_dep],
     'plugins/process': [cli_dep],
     'raft/bugs': [cli_dep],
     'raft/election_figures': [cli_dep],
@@ -182,6 +183,11 @@ if criterion_dep.found()
     test(name, exe, protocol: 'tap', args: ['--tap'], timeout: 240, suite: suites.get(name, 'short'),
       priority: name in suites ? 1 : 0,
       workdir: meson.project_source_root(), env: tests_env)
+    if name == 'process' # The same where the supervisor is unavailable.
+      test('process_preload', find_program('env'), protocol: 'tap',
+        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: 'short',
+        workdir: meson.project_source_root(), env: tests_env)
+    endif
   endforeach
 endif
 if not get_option('core_only')

@@ -43,6 +43,17 @@ void command_help(const struct command *command);
 /* The whole program: argv as main() gets it; returns an enum exit_code. */
 int command_main(int argc, char **argv);
 
+/* `fallacy run` for a command that adds to its output. */
+struct sim_sink;
+struct sim_world;
+struct run_observer {
+    void *context;
+    const struct sim_sink *sink; /* Used unless the run is recorded; may be NULL. */
+    void (*ended)(void *context, const struct sim_world *world); /* After the result is printed. */
+};
+int command_run_file(const char *file, const char **sets, size_t set_count, const char *out,
+                     const struct run_observer *observer);
+
 int command_run(int argc, char **argv);
 int command_replay(int argc, char **argv);
 int command_sweep(int argc, char **argv);
@@ -58,6 +69,7 @@ int command_course(int argc, char **argv);
 int command_show(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_kafka(int argc, char **argv);
+int command_maelstrom(int argc, char **argv);
 int command_list(int argc, char **argv);
 int command_compile(int argc, char **argv);
 int command_help_main(int argc, char **argv);

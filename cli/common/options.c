@@ -16,7 +16,7 @@
 #include "sim/base/heap.h"
 #include "sim/plan/checks.h"
 
-#define OPTIONS_MAX 24
+#define OPTIONS_MAX 32
 
 bool options_u64(const char *text, uint64_t *value)
 {

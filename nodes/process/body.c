@@ -1,8 +1,99 @@
 #include "nodes/process/body.h"
 
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "nodes/process/workloads.h"
+
+/* ---- Numbers -------------------------------------------------------------------------------- */
+
+#define EXACT_DIGITS 15 /* cJSON reads, compares and prints integers of so many digits exactly. */
+#define EXACT_END INT64_C(1000000000000000)
+
+struct numbers { /* The rest of a valid JSON text. */
+    const char *at;
+    const char *end;
+};
+
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
+/* Move behind the next number that is outside of strings, and return its beginning. */
+static const char *skip_number(struct numbers *text)
+{
+    for (bool quoted = false;
+         text->at < text->end && (quoted || !(is_digit(*text->at) || *text->at == '-'));
+         text->at++) {
+        if (*text->at == '\\') {
+            text->at++;
+        } else if (*text->at == '"') {
+            quoted = !quoted;
+        }
+    }
+    const char *begin = text->at;
+    while (text->at < text->end && *text->at && strchr("0123456789+-.eE", *text->at)) {
+        text->at++;
+    }
+    return begin;
+}
+
+/* Items are in the order of the text. */
+static void keep_digits(cJSON *item, struct numbers *text)
+{
+    for (; item; item = item->next) {
+        keep_digits(item->child, text);
+        if (!cJSON_IsNumber(item)) {
+            continue;
+        }
+        const char *begin = skip_number(text);
+        const char *digit = begin + (*begin == '-');
+        bool is_long = text->at - digit > EXACT_DIGITS;
+        for (; is_long && digit < text->at; digit++) {
+            is_long = is_digit(*digit);
+        }
+        const size_t length = (size_t)(text->at - begin);
+        if (is_long && (item->valuestring = cJSON_malloc(length + 1))) {
+            memcpy(item->valuestring, begin, length);
+            item->valuestring[length] = '\0';
+            item->type = cJSON_Raw;
+        }
+    }
+}
+
+cJSON *body_parse(const char *text, size_t size_bytes)
+{
+    cJSON *root = cJSON_ParseWithLength(text, size_bytes);
+    keep_digits(root, &(struct numbers){text, text + size_bytes});
+    return root;
+}
+
+cJSON *body_number(uint64_t value)
+{
+    if (value < (uint64_t)EXACT_END) {
+        return cJSON_CreateNumber((double)value);
+    }
+    char digits[24];
+    (void)snprintf(digits, sizeof digits, "%" PRIu64, value);
+    return cJSON_CreateRaw(digits);
+}
+
+bool body_integer(const cJSON *item, int64_t *value)
+{
+    if (cJSON_IsRaw(item)) {
+        errno = 0;
+        *value = strtoll(item->valuestring, NULL, 10);
+        return errno == 0;
+    }
+    if (!cJSON_IsNumber(item) || !(item->valuedouble > -9e15 && item->valuedouble < 9e15)) {
+        return false;
+    }
+    *value = (int64_t)item->valuedouble;
+    return (double)*value == item->valuedouble;
+}
 
 /* ---- Requests ------------------------------------------------------------------------------- */
 
@@ -17,9 +108,8 @@ static cJSON *transaction(const struct sim_operation *operation)
         (void)cJSON_AddItemToArray(row, cJSON_CreateString(reads                         ? "r"
                                                            : part.function == SIM_APPEND ? "append"
                                                                                          : "w"));
-        (void)cJSON_AddItemToArray(row, cJSON_CreateNumber((double)part.key));
-        (void)cJSON_AddItemToArray(row, reads ? cJSON_CreateNull()
-                                              : cJSON_CreateNumber((double)part.value));
+        (void)cJSON_AddItemToArray(row, body_number(part.key));
+        (void)cJSON_AddItemToArray(row, reads ? cJSON_CreateNull() : body_number(part.value));
         (void)cJSON_AddItemToArray(parts, row);
     }
     return parts;
@@ -46,15 +136,14 @@ cJSON *body_of_request(const struct sim_operation *operation)
         (void)cJSON_AddItemToObject(body, "txn", transaction(operation));
         return body;
     }
-    (void)cJSON_AddNumberToObject(body, "key", (double)operation->key);
+    (void)cJSON_AddItemToObject(body, "key", body_number(operation->key));
     if (requests[function].value) {
-        (void)cJSON_AddNumberToObject(body, requests[function].value, (double)operation->value);
+        (void)cJSON_AddItemToObject(body, requests[function].value, body_number(operation->value));
     }
     if (function == SIM_CAS) {
         (void)cJSON_AddItemToObject(body, "from",
-                                    operation->expected
-                                        ? cJSON_CreateNumber((double)operation->expected)
-                                        : cJSON_CreateNull());
+                                    operation->expected ? body_number(operation->expected)
+                                                        : cJSON_CreateNull());
     }
     return body;
 }
@@ -76,8 +165,9 @@ static uint64_t word_of(const cJSON *value)
     if (!value || cJSON_IsNull(value)) {
         return 0;
     }
-    if (cJSON_IsNumber(value) && value->valuedouble >= 0 && value->valuedouble < 9e15) {
-        return (uint64_t)value->valuedouble;
+    int64_t integer;
+    if (body_integer(value, &integer) && integer >= 0) {
+        return (uint64_t)integer;
     }
     char *text = cJSON_PrintUnformatted(value);
     const uint64_t word = text ? sim_hash_name(text) >> 11 : 0;
@@ -104,11 +194,11 @@ static enum body_verdict read_transaction(const struct sim_operation *operation,
 {
     const cJSON *row = cJSON_GetObjectItemCaseSensitive(body, "txn");
     struct sim_part part;
-    row = row ? row->child : NULL;
+    row = cJSON_IsArray(row) ? row->child : NULL;
     for (uint32_t i = 0; sim_operation_part(operation, i, &part); i++) {
         const cJSON *value = cJSON_GetArrayItem(row, 2);
-        if (!row || (part.function == SIM_READ_LIST && value && !cJSON_IsArray(value) &&
-                     !cJSON_IsNull(value))) {
+        if (!cJSON_IsArray(row) || (part.function == SIM_READ_LIST && value &&
+                                    !cJSON_IsArray(value) && !cJSON_IsNull(value))) {
             return BODY_STRANGE;
         }
         if (part.function == SIM_READ_LIST) {

@@ -7,6 +7,14 @@
 
 #include "sim/node.h"
 
+/* Parse JSON; NULL if it is invalid. An integer of more than 15 digits, which a double would round,
+ * becomes a raw item with its digits. Release with cJSON_Delete(). */
+cJSON *body_parse(const char *text, size_t size_bytes);
+/* An item that prints as exactly this number. */
+cJSON *body_number(uint64_t value);
+/* Is the item an integer of 64 bits with a sign? */
+bool body_integer(const cJSON *item, int64_t *value);
+
 /* The body of the request for an operation, without "msg_id"; release with cJSON_Delete(). */
 cJSON *body_of_request(const struct sim_operation *operation);
 
@@ -24,7 +32,8 @@ struct body_answer {
     uint32_t capacity;
 };
 
-/* Add a word for a value: a number as it is, 0 for null, and a hash for all others. */
+/* Add a word for a value: an integer from 0 to 2^63 - 1 as it is, 0 for null, and a hash for all
+ * others. */
 void body_add_word(struct body_answer *answer, const cJSON *value);
 
 /* Read the result of an operation from a reply's body. */

@@ -1,56 +1,36 @@
-/* A real process that runs in virtual time. These files contain all of this kind's system calls.
- *
- * The process reads lines from its standard input and answers on its standard output. Between two
- * calls of process_run() every thread of it waits. Its clocks, sleeps and random bytes come from a
- * library that is preloaded into it (shim.c). */
+/* Runs a node's program under the supervisor or, where that is unavailable, with the preloaded
+ * library. The functions mirror those of nodes/supervisor/machine.h, for one program. */
 #ifndef NODES_PROCESS_HOST_H
 #define NODES_PROCESS_HOST_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "nodes/supervisor/machine.h"
 
-struct process; /* Opaque; on the heap, since no snapshot can hold a process. */
+struct host; /* On the heap, since no snapshot can hold a process. */
 
-struct process_clocks {
-    uint64_t monotonic_ns; /* Since the world began. */
-    uint64_t wall_ns;
+/* Start `command` in the user's folder and environment. It runs from the first input on. `wake` is
+ * a timer that the host may use. NULL if there is no memory or no process. */
+struct host *host_start(struct sim_env *env, const char *command,
+                        const struct machine_options *options, uint32_t wake);
+/* Kill the program and all that it has started. Accepts NULL. */
+void host_stop(struct host *host);
+
+/* Send the program a line, which has no end of line, and let it run. */
+void host_input(struct host *host, const char *line, size_t size_bytes);
+/* If the event is the host's, handle it and return true. */
+bool host_event(struct host *host, const struct sim_event *event);
+/* Take the oldest notice; false if there is none. */
+bool host_next(struct host *host, struct machine_notice *notice);
+
+bool host_is_idle(const struct host *host);
+bool host_has_timeout(const struct host *host);
+const char *host_half_line(struct host *host);
+
+/* How far another run with the same seed will equal this one. */
+enum host_repeats {
+    HOST_REPEATS_EXACTLY,
+    HOST_REPEATS_THREADS,  /* All, if the program's threads run in the same order. */
+    HOST_REPEATS_MESSAGES, /* Only the order of messages: the program uses the real clock. */
 };
-
-/* Start `command` as the shell understands it. It runs when process_run() is called. `seed`
- * determines its random bytes. NULL: this machine cannot start another process. */
-struct process *process_start(const char *command, uint64_t seed);
-
-/* Kill it and all that it has started, as kill -9 does. Accepts NULL. */
-void process_stop(struct process *process);
-
-/* Set its clocks, wake the threads whose deadlines have passed, send it `input` (none if 0 bytes),
- * and let it run until it is idle again. False: it has failed; process_problem() has the reason. */
-bool process_run(struct process *process, struct process_clocks clocks, const char *input,
-                 size_t input_bytes);
-
-/* The next line that it has written, without its end; NULL: no line is complete. Valid until the
- * next call with this process. */
-const char *process_line(struct process *process);
-
-/* The same for its standard error. */
-const char *process_log_line(struct process *process);
-
-/* The beginning of an incomplete line of output; NULL if there is none. */
-const char *process_half_line(struct process *process);
-
-/* When it wants to run next without input, on the monotonic clock; UINT64_MAX: never. */
-uint64_t process_wake_ns(const struct process *process);
-
-/* How far another run of the program with the same seed will equal this one. */
-enum process_repeats {
-    PROCESS_REPEATS_EXACTLY,
-    PROCESS_REPEATS_THREADS,  /* All, if its threads run in the same order. */
-    PROCESS_REPEATS_MESSAGES, /* Only the order of messages: it uses the machine's clock. */
-};
-enum process_repeats process_repeats(const struct process *process);
-
-/* Why process_run() failed: a sentence whose subject is the process. */
-const char *process_problem(const struct process *process);
+enum host_repeats host_repeats(const struct host *host);
 
 #endif

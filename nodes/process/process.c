@@ -1,18 +1,18 @@
 /* Any program as a node: it reads messages on its standard input and writes them on its standard
  * output, a JSON object a line, as Maelstrom's nodes do. docs/processes.md tells how to use it.
  *
- * In its group node 1 is "n1" to the program, and so on; clients are "c" and a number. Its messages
- * travel through the simulated network unchanged. */
-#include "sim/node.h"
+ * In its group node 1 is "n1" or "n0" to the program, and so on; clients are "c" and a number. Its
+ * messages travel through the simulated network unchanged. */
+#include "nodes/process/process.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "nodes/process/body.h"
-#include "nodes/process/host.h"
 #include "nodes/process/services.h"
 #include "nodes/process/topology.h"
 #include "nodes/process/workloads.h"
+#include "sim/world/program.h"
 
 enum message { REQUEST, REPLY };
 static const char *const message_names[] = {"message", "reply", NULL};
@@ -26,7 +26,6 @@ enum fact { REPEATS };
 static const char *const repeats_values[] = {"exactly", "threads", "messages", NULL};
 static const struct sim_fact facts[] = {{.name = "repeats", .values = repeats_values}};
 
-enum setting { COMMAND, TOPOLOGY, SERVICES };
 static const struct sim_setting settings[] = {
     {.name = "command",
      .type = SIM_SETTING_TEXT,
@@ -43,12 +42,44 @@ static const struct sim_setting settings[] = {
      .minimum = -1,
      .protocol = &services_protocol,
      .summary = "the group that answers messages to lin-kv, seq-kv, lww-kv and lin-tso"},
-};
-
-/* An operation that was sent to the program. */
-struct asked {
-    struct asked *next;
-    struct sim_operation operation;
+    {.name = "first_id",
+     .type = SIM_SETTING_COUNT,
+     .standard = {1, 1},
+     .maximum = 1,
+     .summary =
+         "1: programs have the ids n1, n2, ...; 0: n0, n1, ..., as with Maelstrom's --node-count"},
+    {.name = "maelstrom",
+     .type = SIM_SETTING_BOOL,
+     .maximum = 1,
+     .summary =
+         "send requests and validate answers as Maelstrom's tool does, and apply its checks"},
+    {.name = "quiet_period",
+     .type = SIM_SETTING_DURATION,
+     .maximum = INT64_MAX,
+     .summary = "the time without requests between healing and one final read of each node; 0s: "
+                "nodes are read repeatedly"},
+    {.name = "new_logs_every",
+     .type = SIM_SETTING_DURATION,
+     .maximum = INT64_MAX,
+     .summary = "how often clients of the kafka workload move on to empty logs; 0s: never"},
+    {.name = "cpus",
+     .type = SIM_SETTING_COUNT,
+     .standard = {2, 2},
+     .minimum = 1,
+     .maximum = 64,
+     .summary = "the number of cpus that the program sees"},
+    {.name = "memory",
+     .type = SIM_SETTING_SIZE,
+     .standard = {INT64_C(2) << 30, INT64_C(2) << 30},
+     .minimum = INT64_C(1) << 20,
+     .maximum = INT64_MAX,
+     .summary = "the limit for the program's memory, and again for its files"},
+    {.name = "open_folders",
+     .type = SIM_SETTING_TEXT,
+     .standard = {-1, -1},
+     .minimum = -1,
+     .summary = "absolute folders, separated by ':', in which the program changes real files, such "
+                "as coverage data"},
 };
 
 /* A message of the program to itself, on its way. */
@@ -58,34 +89,35 @@ struct letter {
     char line[];
 };
 
-struct node {
-    struct process *process;
-    struct asked *asked;    /* The latest of each session. */
-    struct letter *letters; /* The first to arrive comes first. */
-    bool ready;             /* It has answered the message "init". */
-    bool introduced;        /* It has got the topology, if there is one. */
-    char problem[400];      /* Why the node has failed; "" if it has not. */
-};
-
-/* ---- To the program ------------------------------------------------------------------------ */
-
-static void run(struct node *node, struct sim_env *env, const char *line, size_t size_bytes);
-
-/* The run ends when the event is over and nothing is left to be freed. */
-static void fail(struct node *node, const char *what, const char *detail)
+void process_fail(struct process_node *node, const char *format, ...)
 {
     if (!node->problem[0]) {
-        (void)snprintf(node->problem, sizeof node->problem, "%s%.300s", what, detail);
+        va_list arguments;
+        va_start(arguments, format);
+        (void)vsnprintf(node->problem, sizeof node->problem, format, arguments);
+        va_end(arguments);
     }
 }
 
-/* Send the program a message; deletes `body`. */
-static void tell(struct node *node, struct sim_env *env, uint32_t client, uint64_t id, cJSON *body)
+static uint32_t first_id(const struct sim_env *env)
+{
+    return (uint32_t)sim_setting(env, PROCESS_FIRST_ID);
+}
+
+static void count_message(struct sim_env *env, bool of_client)
+{
+    sim_tell(env, WORKLOADS_TELL_MESSAGE, (const uint64_t[]){of_client}, 1);
+}
+
+/* ---- To the program ------------------------------------------------------------------------ */
+
+void process_tell(struct process_node *node, struct sim_env *env, uint32_t client, uint64_t id,
+                  cJSON *body)
 {
     char from[16];
     char to[16];
     (void)snprintf(from, sizeof from, "c%u", client);
-    (void)snprintf(to, sizeof to, "n%u", topology_place(env) + 1);
+    (void)snprintf(to, sizeof to, "n%u", first_id(env) + topology_place(env));
     (void)cJSON_AddNumberToObject(body, "msg_id", (double)id);
     cJSON *message = cJSON_CreateObject();
     (void)cJSON_AddStringToObject(message, "src", from);
@@ -94,113 +126,83 @@ static void tell(struct node *node, struct sim_env *env, uint32_t client, uint64
     char *line = cJSON_PrintUnformatted(message);
     cJSON_Delete(message);
     if (line) {
-        const size_t length = strlen(line);
-        line[length] = '\n'; /* Replaces the NUL, which is not needed, as the length is known. */
-        run(node, env, line, length + 1);
+        count_message(env, true);
+        host_input(node->host, line, strlen(line));
     }
     cJSON_free(line);
 }
 
-static void start(struct node *node, struct sim_env *env)
+static void start(struct process_node *node, struct sim_env *env)
 {
-    const uint64_t seed = (uint64_t)sim_random_u32(env) << 32;
-    node->process = process_start(sim_setting_text(env, COMMAND), seed | sim_random_u32(env));
-    if (!node->process) {
-        fail(node, "could not be started: the operating system refused to create another process",
-             "");
+    const char *folders = sim_setting_text(env, PROCESS_OPEN_FOLDERS);
+    const struct machine_options options = {.cpus = (uint32_t)sim_setting(env, PROCESS_CPUS),
+                                            .memory_bytes =
+                                                (uint64_t)sim_setting(env, PROCESS_MEMORY),
+                                            .open_folders = *folders ? folders : NULL};
+    node->host = host_start(env, sim_setting_text(env, PROCESS_COMMAND), &options, WAKE);
+    if (!node->host) {
+        process_fail(
+            node, "could not be started: the operating system refused to create another process");
         return;
     }
-    tell(node, env, 0, 1, topology_init(env));
-    if (!node->ready) { /* It may send requests to a service or another node first. */
-        sim_timer_set(env, INIT, INIT_NS);
+    sim_timer_set(env, INIT, INIT_NS);
+    process_tell(node, env, 0, 1, topology_init(env, first_id(env)));
+}
+
+/* Send the program what it is ready for; false if there is nothing. As in Maelstrom, the topology
+ * follows once "init" is answered. Operations wait for both, so that a start is no failure. */
+static bool feed(struct process_node *node, struct sim_env *env)
+{
+    const uint32_t shape = (uint32_t)sim_setting(env, PROCESS_TOPOLOGY);
+    if (node->stage == PROCESS_INITIALISED && shape != TOPOLOGY_NONE) {
+        node->stage = PROCESS_INTRODUCED;
+        process_tell(node, env, 0, 2, topology_message(env, first_id(env), shape));
+        return true;
+    }
+    if (node->stage == PROCESS_INITIALISED ||
+        (node->stage == PROCESS_INTRODUCED && host_is_idle(node->host))) {
+        node->stage = PROCESS_SERVING;
+    }
+    return node->stage == PROCESS_SERVING && requests_send_one(node, env);
+}
+
+static void publish_repeats(const struct process_node *node, struct sim_env *env)
+{
+    sim_publish(env, REPEATS, host_repeats(node->host));
+    if (host_repeats(node->host) == HOST_REPEATS_MESSAGES) {
+        sim_uses_real_clock(env);
     }
 }
 
-/* As in Maelstrom, the topology follows once "init" is answered. */
-static void introduce(struct node *node, struct sim_env *env)
+static void init_timed_out(struct process_node *node, struct sim_env *env)
 {
-    const uint32_t shape = (uint32_t)sim_setting(env, TOPOLOGY);
-    node->introduced = true;
-    if (shape != TOPOLOGY_NONE) {
-        tell(node, env, 0, 2, topology_message(env, shape));
-    }
-}
-
-static void init_timed_out(struct node *node)
-{
-    const bool waits = process_wake_ns(node->process) == UINT64_MAX;
-    fail(node,
-         waits ? "waits for more input, but has not answered the message \"init\" in 10 s"
-               : "has not answered the message \"init\" in 10 s",
-         "");
-}
-
-static void ask(struct node *node, struct sim_env *env, const struct sim_operation *operation)
-{
-    if (!node->ready) {
-        sim_reply(env, operation->client, operation->sequence, SIM_ANSWER_REFUSED, 0);
+    if (host_repeats(node->host) == HOST_REPEATS_MESSAGES) { /* It may wait for a real timer. */
+        publish_repeats(node, env);
+        sim_note(env, "A program that uses the real clock did not answer the message \"init\".");
         return;
     }
-    struct asked *asked = node->asked;
-    while (asked && asked->operation.client != operation->client) {
-        asked = asked->next;
-    }
-    if (!asked) {
-        asked = sim_alloc(env, sizeof *asked);
-        if (!asked) {
-            return;
-        }
-        asked->next = node->asked;
-        node->asked = asked;
-    }
-    asked->operation = *operation;
-    tell(node, env, operation->client, operation->sequence, body_of_request(operation));
+    const bool waits = host_is_idle(node->host) && !host_has_timeout(node->host);
+    process_fail(node, "%shas not answered the message \"init\" in 10 s",
+                 waits ? "waits for more input, but " : "");
 }
 
 /* ---- From the program ---------------------------------------------------------------------- */
 
-static void answer(struct node *node, struct sim_env *env, uint32_t client, const cJSON *body,
-                   const char *line)
+/* To "init" or "topology". */
+static void answer_start(struct process_node *node, struct sim_env *env, const cJSON *body,
+                         const char *line)
 {
-    const cJSON *id = cJSON_GetObjectItemCaseSensitive(body, "in_reply_to");
-    if (client == 0) { /* To "init" or "topology". */
-        const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
-        if (type && strcmp(type, "error") == 0) {
-            fail(node, "returned an error for a start-up message: ", line);
-        }
-        if (!node->ready) {
-            sim_publish(env, REPEATS, process_repeats(node->process));
-        }
-        node->ready = true;
-        return;
+    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
+    if (type && strcmp(type, "error") == 0) {
+        process_fail(node, "returned an error for a start-up message: %s", line);
     }
-    const struct asked *asked = node->asked;
-    while (asked && asked->operation.client != client) {
-        asked = asked->next;
+    if (node->stage == PROCESS_STARTING) {
+        publish_repeats(node, env);
+        sim_timer_cancel(env, INIT);
+        node->stage = PROCESS_INITIALISED;
+    } else if (node->stage == PROCESS_INTRODUCED) {
+        node->stage = PROCESS_SERVING;
     }
-    if (!asked || !cJSON_IsNumber(id) || (uint64_t)id->valuedouble != asked->operation.sequence) {
-        return; /* Too late: the client has given up. */
-    }
-    struct body_answer said;
-    switch (body_read_answer(&asked->operation, body, &said)) {
-    case BODY_ANSWERED:
-        if (said.answer == SIM_ANSWER_OK) {
-            sim_reply_words(env, client, asked->operation.sequence, said.answer, said.words,
-                            said.count);
-        } else {
-            sim_reply(env, client, asked->operation.sequence, said.answer, SIM_NOBODY);
-        }
-        break;
-    case BODY_IN_DOUBT:
-        break;
-    case BODY_UNSUPPORTED:
-        fail(node, "does not support the clients' request: ", line);
-        break;
-    case BODY_STRANGE:
-        fail(node, "sent a client an invalid answer: ", line);
-        break;
-    }
-    free(said.words);
 }
 
 /* The number after a letter: "n3" is 3. UINT32_MAX if it is none. */
@@ -213,16 +215,15 @@ static uint32_t number_of(const char *name, char letter)
                : UINT32_MAX;
 }
 
-static void post(struct node *node, struct sim_env *env, const char *line)
+static void post(struct process_node *node, struct sim_env *env, const char *line)
 {
     const size_t length = strlen(line);
-    struct letter *letter = sim_alloc(env, sizeof *letter + length + 1);
+    struct letter *letter = sim_alloc(env, sizeof *letter + length);
     if (!letter) {
         return;
     }
     memcpy(letter->line, line, length);
-    letter->line[length] = '\n';
-    letter->size_bytes = length + 1;
+    letter->size_bytes = length;
     struct letter **last = &node->letters;
     while (*last) {
         last = &(*last)->next;
@@ -234,16 +235,19 @@ static void post(struct node *node, struct sim_env *env, const char *line)
 }
 
 /* False if there is no service of that name. */
-static bool ask_service(struct node *node, struct sim_env *env, const char *name, const char *line)
+static bool ask_service(struct process_node *node, struct sim_env *env, const char *name,
+                        const char *line)
 {
-    const int64_t group = sim_setting(env, SERVICES);
+    const int64_t group = sim_setting(env, PROCESS_SERVICES);
     const uint32_t size = group < 0 ? 1 : sim_group_size_of(env, (uint32_t)group);
     const uint32_t place = services_place(name, size);
     if (place == SIM_NOBODY) {
         return false;
     }
     if (group < 0) {
-        fail(node, "needs a group of kind \"services\", named in its setting \"services\": ", line);
+        process_fail(node,
+                     "needs a group of kind \"services\", named in its setting \"services\": %s",
+                     line);
         return true;
     }
     sim_send_as(env, sim_group_member_of(env, (uint32_t)group, place), &services_protocol,
@@ -251,20 +255,24 @@ static bool ask_service(struct node *node, struct sim_env *env, const char *name
     return true;
 }
 
-static void deliver(struct node *node, struct sim_env *env, const char *line)
+static void deliver(struct process_node *node, struct sim_env *env, const char *line)
 {
-    cJSON *message = cJSON_Parse(line);
-    const cJSON *body = cJSON_GetObjectItemCaseSensitive(message, "body");
+    cJSON *message = body_parse(line, strlen(line));
+    cJSON *body = cJSON_GetObjectItemCaseSensitive(message, "body");
     const char *to = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(message, "dest"));
     const uint32_t client = to ? number_of(to, 'c') : UINT32_MAX;
-    const uint32_t place = to ? number_of(to, 'n') - 1 : UINT32_MAX;
+    const uint32_t place = to ? number_of(to, 'n') - first_id(env) : UINT32_MAX;
+    count_message(env, client != UINT32_MAX);
     if (!to || !cJSON_IsObject(body)) {
-        fail(node, "wrote a line that is not a valid message: ", line);
+        process_fail(node, "wrote a line that is not a valid message: %s", line);
+    } else if (client == 0) {
+        answer_start(node, env, body, line);
     } else if (client != UINT32_MAX) {
-        answer(node, env, client, body, line);
+        requests_answer(node, env, client, body, line);
     } else if (place >= sim_group_size(env)) {
         if (!ask_service(node, env, to, line)) {
-            fail(node, "sent a message to a node that does not exist: ", line);
+            process_fail(node, "sent a message to a node that does not exist%s: %s",
+                         strcmp(to, "n0") == 0 ? " (with \"first_id\": 0 it would)" : "", line);
         }
     } else if (place == topology_place(env)) {
         post(node, env, line);
@@ -276,96 +284,122 @@ static void deliver(struct node *node, struct sim_env *env, const char *line)
     cJSON_Delete(message);
 }
 
-/* Let the program run with a line of input, or none, until it waits; send what it has written. */
-static void run(struct node *node, struct sim_env *env, const char *line, size_t size_bytes)
+static bool begins(const char *line, const char *prefix)
 {
-    const struct process_clocks clocks = {.monotonic_ns = sim_monotonic_ns(env),
-                                          .wall_ns = sim_wall_ns(env)};
-    if (!process_run(node->process, clocks, line, size_bytes)) {
-        fail(node, process_problem(node->process), "");
+    return strncmp(line, prefix, strlen(prefix)) == 0;
+}
+
+/* Runtimes print the cause of a crash, and a stack trace. Most indent the trace, and Rust and
+ * Node.js add a last line. Go prints the cause first, and indents only half of the trace. */
+static void hear(struct process_node *node, struct sim_env *env, const char *line)
+{
+    sim_log(env, "%s", line);
+    const bool panics = begins(line, "panic: ") || begins(line, "fatal error: ");
+    const bool is_trace = strchr(" \t}", line[0]) || begins(line, "note: run with `RUST_") ||
+                          begins(line, "Node.js v");
+    if (panics || (!node->panicked && !is_trace)) {
+        (void)snprintf(node->last_words, sizeof node->last_words, "%s", line);
+        node->panicked = panics;
     }
-    for (const char *written; !node->problem[0] && (written = process_line(node->process));) {
-        deliver(node, env, written);
+}
+
+static void take_notice(struct process_node *node, struct sim_env *env,
+                        const struct machine_notice *notice)
+{
+    switch (notice->kind) {
+    case MACHINE_OUTPUT:
+        node->panicked = false;
+        if (!node->problem[0]) {
+            deliver(node, env, notice->text);
+        }
+        break;
+    case MACHINE_LOG:
+        hear(node, env, notice->text);
+        break;
+    case MACHINE_REFUSED:
+        sim_note(env, "A system call failed, because it is not simulated: %s", notice->text);
+        break;
+    case MACHINE_ENDED:
+    case MACHINE_FAILED:
+        process_fail(node, "%s%s%s", notice->text, node->last_words[0] ? "; its last output: " : "",
+                     node->last_words);
+        break;
+    case MACHINE_LISTENS:
+        break;
     }
-    for (const char *said; (said = process_log_line(node->process));) {
-        sim_log(env, "%s", said);
-    }
-    const char *half = process_half_line(node->process);
-    if (half && !node->problem[0]) {
-        fail(node, "stopped in the middle of a line of output: ", half);
-    }
-    const uint64_t wake_ns = process_wake_ns(node->process);
-    if (wake_ns == UINT64_MAX) {
-        sim_timer_cancel(env, WAKE);
-    } else {
-        sim_timer_set(env, WAKE, wake_ns > clocks.monotonic_ns ? wake_ns - clocks.monotonic_ns : 0);
+}
+
+/* Send what the program has written, and give it what waits for it. */
+static void exchange(struct process_node *node, struct sim_env *env)
+{
+    do {
+        for (struct machine_notice notice; host_next(node->host, &notice);) {
+            take_notice(node, env, &notice);
+        }
+    } while (!node->problem[0] && feed(node, env));
+    const char *half = host_is_idle(node->host) ? host_half_line(node->host) : NULL;
+    if (half) {
+        process_fail(node, "stopped in the middle of a line of output: %s", half);
     }
 }
 
 /* ---- The kind ------------------------------------------------------------------------------ */
 
-static void open_letter(struct node *node, struct sim_env *env)
+static void open_letter(struct process_node *node, struct sim_env *env)
 {
     struct letter *letter = node->letters;
     node->letters = letter->next;
     if (node->letters) {
         sim_timer_set(env, TO_ITSELF, TO_ITSELF_NS);
     }
-    run(node, env, letter->line, letter->size_bytes);
+    host_input(node->host, letter->line, letter->size_bytes);
     sim_release(env, letter);
+}
+
+static void handle(struct process_node *node, struct sim_env *env, const struct sim_event *event)
+{
+    if (event->kind == SIM_EVENT_MESSAGE) {
+        if (event->protocol) { /* A service has sent it. */
+            count_message(env, false);
+        }
+        host_input(node->host, (const char *)event->data, event->size_bytes);
+    } else if (event->kind == SIM_EVENT_OPERATION) {
+        requests_add(node, env, event->operation);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == TO_ITSELF) {
+        open_letter(node, env);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == INIT) {
+        init_timed_out(node, env);
+    }
 }
 
 static void process_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    struct node *node = state;
-    switch (event->kind) {
-    case SIM_EVENT_BOOT:
+    struct process_node *node = state;
+    if (event->kind == SIM_EVENT_BOOT) {
         start(node, env);
-        break;
-    case SIM_EVENT_MESSAGE: {
-        char *line = malloc(event->size_bytes + 1);
-        assert(line);
-        memcpy(line, event->data, event->size_bytes);
-        line[event->size_bytes] = '\n';
-        run(node, env, line, event->size_bytes + 1);
-        free(line);
-        break;
+    } else if (!host_event(node->host, event)) {
+        handle(node, env, event);
     }
-    case SIM_EVENT_TIMER:
-        if (event->timer == TO_ITSELF) {
-            open_letter(node, env);
-        } else if (event->timer == WAKE) {
-            run(node, env, NULL, 0);
-        } else if (!node->ready) {
-            init_timed_out(node);
-        }
-        break;
-    case SIM_EVENT_RESUME:
-        run(node, env, NULL, 0);
-        break;
-    case SIM_EVENT_OPERATION:
-        ask(node, env, event->operation);
-        break;
-    }
-    if (node->ready && !node->introduced && !node->problem[0]) {
-        introduce(node, env);
+    if (node->host) {
+        exchange(node, env);
     }
     if (node->problem[0]) {
-        sim_fail(env, "`%.60s` %s", sim_setting_text(env, COMMAND), node->problem);
+        sim_fail(env, "`%.60s` %s", sim_setting_text(env, PROCESS_COMMAND), node->problem);
     }
 }
 
 static void process_stopped(void *state)
 {
-    struct node *node = state;
-    process_stop(node->process);
-    node->process = NULL;
+    struct process_node *node = state;
+    host_stop(node->host);
+    node->host = NULL;
+    requests_release(node);
 }
 
 const struct sim_node_kind process_kind = {
     .name = "process",
     .summary = "Any program that speaks Maelstrom's protocol on standard input and output.",
-    .state_bytes = sizeof(struct node),
+    .state_bytes = sizeof(struct process_node),
     .event = process_event,
     .stopped = process_stopped,
     .message_names = message_names,
@@ -376,6 +410,9 @@ const struct sim_node_kind process_kind = {
     .fact_count = sizeof facts / sizeof *facts,
     .streams = true,
     .protocols = (const struct sim_protocol *const[]){&services_protocol, NULL},
+    .hears_closing = true,
+    .tells = workloads_tells,
+    .tell_count = WORKLOADS_TELLS,
     .replies = (const char *const[]){"reply", NULL},
     .operations = workloads_operations,
     .operation_count = WORKLOADS_COUNT,

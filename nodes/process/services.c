@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdlib.h>
 
+#include "nodes/process/body.h"
 #include "nodes/process/table.h"
 
 enum service { LIN_KV, SEQ_KV, LWW_KV, LIN_TSO, SERVICE_COUNT };
@@ -39,6 +40,7 @@ struct services {
     struct table tables[TABLE_COUNT];
     uint64_t stamps[SERVICE_COUNT]; /* Of the last change; lin-tso: the last timestamp given. */
     struct asker *askers;
+    uint64_t recovered;    /* The stamp of seq-kv at the boot, which any client may have seen. */
     struct reply *replies; /* In the order of their syncs. */
     bool halted;           /* The disk has failed: silent until a restart. */
 };
@@ -82,7 +84,7 @@ static cJSON *compare_and_set(const cJSON *request, const char *current, const c
     if (!current && !creates) {
         return error(20, "the key does not exist");
     }
-    cJSON *value = current ? cJSON_Parse(current) : NULL;
+    cJSON *value = current ? body_parse(current, strlen(current)) : NULL;
     const bool met =
         !current || cJSON_Compare(value, cJSON_GetObjectItemCaseSensitive(request, "from"), true);
     cJSON_Delete(value);
@@ -101,7 +103,7 @@ static cJSON *answer_of(const cJSON *request, const char *type, const char *curr
     if (strcmp(type, "read") == 0) {
         cJSON *body = current ? ok("read_ok") : error(20, "the key does not exist");
         if (current) {
-            (void)cJSON_AddItemToObject(body, "value", cJSON_Parse(current));
+            (void)cJSON_AddItemToObject(body, "value", body_parse(current, strlen(current)));
         }
         return body;
     }
@@ -122,21 +124,34 @@ static struct asker *asker_of(struct services *s, struct sim_env *env, uint32_t 
         asker = asker->next;
     }
     if (!asker && (asker = sim_alloc(env, sizeof *asker))) {
-        *asker = (struct asker){.next = s->askers, .node = node, .seen = s->stamps[SEQ_KV]};
+        *asker = (struct asker){.next = s->askers, .node = node, .seen = s->recovered};
         s->askers = asker;
     }
     return asker;
 }
 
-/* All changes of seq-kv are totally ordered. A read may return any state between the last one that
- * its client has seen and the present. */
+/* Would a request change the value `current`? */
+static bool changes(const cJSON *request, const char *type, const char *current)
+{
+    const cJSON *change = NULL;
+    cJSON_Delete(answer_of(request, type, current, &change));
+    cJSON *value = change && current ? body_parse(current, strlen(current)) : NULL;
+    const bool differs = change && !cJSON_Compare(value, change, true);
+    cJSON_Delete(value);
+    return differs;
+}
+
+/* All changes of seq-kv are totally ordered. A request takes effect in any state between the last
+ * one that its client has seen and the present, if it changes nothing there. Otherwise it takes
+ * effect in the present. */
 static uint64_t moment_of(const struct services *s, struct sim_env *env, struct asker *asker,
-                          bool reads)
+                          const cJSON *request, const char *type, const char *key)
 {
     const uint64_t now = s->stamps[SEQ_KV];
     const uint64_t first = now > SEQ_KV_REACH ? now - SEQ_KV_REACH : 0;
-    asker->seen =
-        reads ? sim_random_between(env, asker->seen > first ? asker->seen : first, now) : now;
+    const uint64_t at = sim_random_between(env, asker->seen > first ? asker->seen : first, now);
+    const struct table_entry *entry = table_find(&s->tables[TABLE_SEQ], key, at);
+    asker->seen = changes(request, type, entry ? entry->value : NULL) ? now : at;
     return asker->seen;
 }
 
@@ -236,11 +251,11 @@ static cJSON *serve_key(struct services *s, struct sim_env *env, uint32_t servic
 {
     struct asker *asker = service == SEQ_KV ? asker_of(s, env, from) : NULL;
     const uint32_t table = service == LWW_KV ? replica_for(s, env, key) : service;
-    const uint64_t at = asker ? moment_of(s, env, asker, strcmp(type, "read") == 0) : UINT64_MAX;
+    const uint64_t at = asker ? moment_of(s, env, asker, request, type, key) : UINT64_MAX;
     const struct table_entry *entry = table_find(&s->tables[table], key, at);
     const cJSON *change = NULL;
     cJSON *body = answer_of(request, type, entry ? entry->value : NULL, &change);
-    char *value = change ? cJSON_PrintUnformatted(change) : NULL;
+    char *value = change && at >= s->stamps[service] ? cJSON_PrintUnformatted(change) : NULL;
     if (value && log_change(env, service, key, value)) {
         apply(s, env, service, table, key, value);
         if (asker) {
@@ -293,7 +308,7 @@ static void reply_later(struct services *s, struct sim_env *env, uint32_t to, co
 
 static void on_request(struct services *s, struct sim_env *env, const struct sim_event *event)
 {
-    cJSON *message = cJSON_ParseWithLength((const char *)event->data, event->size_bytes);
+    cJSON *message = body_parse((const char *)event->data, event->size_bytes);
     const cJSON *request = cJSON_GetObjectItemCaseSensitive(message, "body");
     const cJSON *from = cJSON_GetObjectItemCaseSensitive(message, "src");
     const cJSON *id = cJSON_GetObjectItemCaseSensitive(request, "msg_id");
@@ -342,6 +357,7 @@ static void recover(struct services *s, struct sim_env *env)
     if (position < sim_disk_end(env, 0)) {
         sim_disk_truncate(env, 0, position);
     }
+    s->recovered = s->stamps[SEQ_KV];
 }
 
 static void services_event(void *state, struct sim_env *env, const struct sim_event *event)

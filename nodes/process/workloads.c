@@ -37,6 +37,16 @@ const struct sim_operation_type workloads_operations[WORKLOADS_COUNT] = {
                                      .result = "offset, if any", .reads = true, .list = true},
 };
 
+const struct sim_tell_info workloads_tells[WORKLOADS_TELLS] = {
+    [WORKLOADS_TELL_SENT] = {"sent",
+                             (const char *const[]){"client", "log", "offset", "message", NULL},
+                             true},
+    [WORKLOADS_TELL_ASKED] = {"asked", (const char *const[]){"client", NULL}, true},
+    [WORKLOADS_TELL_POLLED] =
+        {"polled", (const char *const[]){"client", "log", "offset", "message", "from", NULL}, true},
+    [WORKLOADS_TELL_MESSAGE] = {"message", (const char *const[]){"of_client", NULL}, true},
+};
+
 /* Maelstrom's names of these requests, and of the field with their value; NULL: no value. */
 static const struct {
     const char *type;
@@ -67,13 +77,14 @@ static const char *log_name(const struct sim_operation *operation, char name[24]
 cJSON *workloads_request(const struct sim_operation *operation)
 {
     const uint32_t place = operation->function - SIM_FUNCTION_OWN;
-    const double value = (double)operation->value;
     char name[24];
     cJSON *body = cJSON_CreateObject();
     (void)cJSON_AddStringToObject(body, "type", requests[place].type);
     if (requests[place].value) {
-        (void)cJSON_AddNumberToObject(body, requests[place].value,
-                                      operation->function == WORKLOADS_DECREMENT ? -value : value);
+        (void)cJSON_AddItemToObject(body, requests[place].value,
+                                    operation->function == WORKLOADS_DECREMENT
+                                        ? cJSON_CreateNumber(-(double)operation->value)
+                                        : body_number(operation->value));
     }
     switch (operation->function) {
     case WORKLOADS_SEND:
@@ -81,8 +92,8 @@ cJSON *workloads_request(const struct sim_operation *operation)
         break;
     case WORKLOADS_POLL:
     case WORKLOADS_COMMIT_OFFSETS:
-        (void)cJSON_AddNumberToObject(cJSON_AddObjectToObject(body, "offsets"),
-                                      log_name(operation, name), value);
+        (void)cJSON_AddItemToObject(cJSON_AddObjectToObject(body, "offsets"),
+                                    log_name(operation, name), body_number(operation->value));
         break;
     case WORKLOADS_LIST_COMMITTED_OFFSETS:
         (void)cJSON_AddItemToArray(cJSON_AddArrayToObject(body, "keys"),
@@ -94,19 +105,40 @@ cJSON *workloads_request(const struct sim_operation *operation)
 
 /* ---- Answers -------------------------------------------------------------------------------- */
 
-/* [offset, message] for each message. */
-static enum body_verdict read_poll(const cJSON *rows, struct body_answer *answer)
+/* Go writes an empty slice or map as null. */
+static bool is_list(const cJSON *item)
+{
+    return cJSON_IsArray(item) || cJSON_IsNull(item);
+}
+
+static bool is_map(const cJSON *item)
+{
+    return cJSON_IsObject(item) || cJSON_IsNull(item);
+}
+
+static bool is_offset(const cJSON *item)
+{
+    int64_t offset;
+    return body_integer(item, &offset) && offset >= 0;
+}
+
+static enum body_verdict read_offset(const cJSON *offset, struct body_answer *answer)
+{
+    body_add_word(answer, offset);
+    return is_offset(offset) ? BODY_ANSWERED : BODY_STRANGE;
+}
+
+enum body_verdict workloads_read_poll(const cJSON *rows, struct body_answer *answer)
 {
     const cJSON *row;
     cJSON_ArrayForEach(row, rows)
     {
-        if (cJSON_GetArraySize(row) != 2 || !cJSON_IsNumber(row->child)) {
+        if (cJSON_GetArraySize(row) != 2 || read_offset(row->child, answer) != BODY_ANSWERED) {
             return BODY_STRANGE;
         }
-        body_add_word(answer, row->child);
         body_add_word(answer, row->child->next);
     }
-    return BODY_ANSWERED;
+    return !rows || is_list(rows) ? BODY_ANSWERED : BODY_STRANGE;
 }
 
 static enum body_verdict read_elements(const cJSON *elements, struct body_answer *answer)
@@ -116,7 +148,7 @@ static enum body_verdict read_elements(const cJSON *elements, struct body_answer
     {
         body_add_word(answer, element);
     }
-    return cJSON_IsArray(elements) ? BODY_ANSWERED : BODY_STRANGE;
+    return is_list(elements) ? BODY_ANSWERED : BODY_STRANGE;
 }
 
 static enum body_verdict read_value(const cJSON *value, struct body_answer *answer)
@@ -128,11 +160,12 @@ static enum body_verdict read_value(const cJSON *value, struct body_answer *answ
 /* A counter may be below 0. */
 static enum body_verdict read_sum(const cJSON *value, struct body_answer *answer)
 {
-    if (!cJSON_IsNumber(value)) {
+    int64_t sum;
+    if (!body_integer(value, &sum)) {
         return BODY_STRANGE;
     }
     body_add_word(answer, NULL);
-    answer->words[0] = (uint64_t)(int64_t)value->valuedouble;
+    answer->words[0] = (uint64_t)sum;
     return BODY_ANSWERED;
 }
 
@@ -147,7 +180,7 @@ enum body_verdict workloads_read_answer(const struct sim_operation *operation, c
     case WORKLOADS_GENERATE:
         return read_value(cJSON_GetObjectItemCaseSensitive(body, "id"), answer);
     case WORKLOADS_SEND:
-        return read_value(cJSON_GetObjectItemCaseSensitive(body, "offset"), answer);
+        return read_offset(cJSON_GetObjectItemCaseSensitive(body, "offset"), answer);
     case WORKLOADS_READ_MESSAGES:
         return read_elements(cJSON_GetObjectItemCaseSensitive(body, "messages"), answer);
     case WORKLOADS_READ_SET:
@@ -156,11 +189,15 @@ enum body_verdict workloads_read_answer(const struct sim_operation *operation, c
         return read_sum(cJSON_GetObjectItemCaseSensitive(body, "value"), answer);
     case WORKLOADS_POLL:
         map = cJSON_GetObjectItemCaseSensitive(body, "msgs");
-        return map ? read_poll(cJSON_GetObjectItemCaseSensitive(map, log_name(operation, name)),
-                               answer)
+        return is_map(map)
+                   ? workloads_read_poll(
+                         cJSON_GetObjectItemCaseSensitive(map, log_name(operation, name)), answer)
                    : BODY_STRANGE;
     case WORKLOADS_LIST_COMMITTED_OFFSETS:
         map = cJSON_GetObjectItemCaseSensitive(body, "offsets");
+        if (map && !is_map(map)) {
+            return BODY_STRANGE;
+        }
         map = cJSON_GetObjectItemCaseSensitive(map, log_name(operation, name));
         return map ? read_value(map, answer) : BODY_ANSWERED;
     default:

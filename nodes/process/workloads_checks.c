@@ -1,12 +1,23 @@
-/* The properties that Maelstrom's workloads require of a program. Once all nodes are healed and
- * clients have stopped, the contents of the nodes are read repeatedly until they are correct or the
- * time is up. */
-#include "nodes/process/workloads.h"
+/* The properties that Maelstrom's workloads require of a program. Those of logs and transactions
+ * have their own files. */
+#include "nodes/process/checks.h"
 
 #include <inttypes.h>
 
-#include "sim/check/checker.h"
-#include "sim/client/history.h"
+#include "nodes/process/dialect.h"
+#include "sim/base/sort.h"
+#include "sim/plan/measures.h"
+
+bool checks_maelstrom(const struct sim_checker *checker)
+{
+    return sim_checker_kind(checker)->tells == workloads_tells &&
+           sim_checker_setting_named(checker, "maelstrom", 0);
+}
+
+uint64_t checks_shown(const struct sim_checker *checker, uint64_t value)
+{
+    return checks_maelstrom(checker) ? dialect_value(value) : value;
+}
 
 static bool ended_ok(const struct sim_history_row *row, uint32_t function)
 {
@@ -22,6 +33,58 @@ static void judge_silence(struct sim_checker *checker, uint32_t node, uint32_t f
     }
 }
 
+/* ---- Final reads ---------------------------------------------------------------------------- */
+
+/* Once all nodes are healed and clients have stopped, a check reads each node. With a quiet period
+ * it reads once, after that time. Otherwise it reads until the answer is right, and again after
+ * half of the remaining time, because a node may be right only in passing. The last read counts. */
+struct final_reads {
+    bool healed;
+    bool quiet;
+    uint64_t last_round_ns;
+};
+
+static void heal(struct final_reads *reads, const struct sim_checker *checker)
+{
+    if (!reads->healed) {
+        const uint64_t now_ns = sim_checker_now_ns(checker);
+        const uint64_t quiet_ns = (uint64_t)sim_checker_setting_named(checker, "quiet_period", 0);
+        const uint64_t wait_ns = quiet_ns ? quiet_ns : (sim_checker_end_ns(checker) - now_ns) / 2;
+        *reads = (struct final_reads){true, quiet_ns > 0, sim_add_sat(now_ns, wait_ns)};
+    }
+}
+
+/* In the check's map, by client: the node that got its latest request, plus 1. */
+#define ASKED_NODE UINT32_MAX
+
+static void note_asked(void *state, struct sim_checker *checker, const struct sim_told *told)
+{
+    (void)state;
+    if (checks_is_tell(told, WORKLOADS_TELL_ASKED)) {
+        sim_checker_put(checker, ASKED_NODE, told->words[WORKLOADS_CLIENT],
+                        (uint64_t)told->node + 1);
+    }
+}
+
+/* A read counts for the node that was asked, even if another has answered. */
+static uint32_t node_of(const struct sim_checker *checker, const struct sim_history_row *row)
+{
+    const uint64_t asked = sim_checker_get(checker, ASKED_NODE, row->operation.client);
+    return asked > 0 ? (uint32_t)asked - 1 : row->server;
+}
+
+/* What to ask a node whose last read began at `read_ns`, which is 0 if there was none. */
+static uint32_t next_read(const struct final_reads *reads, const struct sim_checker *checker,
+                          uint32_t function, uint64_t read_ns, bool right)
+{
+    if (!reads->quiet && !right) {
+        return function;
+    }
+    return sim_checker_now_ns(checker) < reads->last_round_ns ? SIM_ASK_LATER
+           : read_ns < reads->last_round_ns                   ? function
+                                                              : SIM_NOBODY;
+}
+
 /* ---- echoed --------------------------------------------------------------------------------- */
 
 static void echoed_ended(void *state, struct sim_checker *checker,
@@ -32,7 +95,7 @@ static void echoed_ended(void *state, struct sim_checker *checker,
         sim_checker_exercise(checker);
         if (row->result != row->operation.value) {
             sim_checker_violate(checker, row->server, "sent %" PRIu64 ", but got back %" PRIu64,
-                                row->operation.value, row->result);
+                                checks_shown(checker, row->operation.value), row->result);
         }
     }
 }
@@ -59,41 +122,73 @@ static void unique_ended(void *state, struct sim_checker *checker,
 
 /* ---- delivered ------------------------------------------------------------------------------ */
 
-/* Messages that were broadcast, or elements that were added to the set. */
+/* A message that was broadcast, or an element that was added to the set. */
+struct element {
+    struct element *next; /* The one that became known before. */
+    uint64_t value;
+    bool acked;
+    uint64_t known_ns;   /* When it was first acknowledged or read. */
+    uint64_t read;       /* The number of the last read that had it. */
+    uint64_t present_ns; /* When the latest read with it began, */
+    uint64_t absent_ns;  /* and the latest without it. */
+};
 struct elements {
+    struct element *latest;
+    uint64_t count;
     uint64_t acked;
-    uint64_t reads; /* Since all is healed. */
+    uint64_t reads;
 };
 struct delivered {
     struct elements kinds[2];
-    bool healed;
+    struct final_reads final;
 };
 static const uint32_t writing[2] = {WORKLOADS_BROADCAST, WORKLOADS_ADD};
 static const uint32_t reading[2] = {WORKLOADS_READ_MESSAGES, WORKLOADS_READ_SET};
 
 /* The maps of a kind of elements, all in the map of the check. */
-enum delivered_map { ACKED, SEEN_BY, LACKS, MAPS };
-/* ACKED: the n-th element. SEEN_BY: the last read that had the element. LACKS, by node: 0 if it has
- * not been read, 1 if nothing is missing, else the missing element plus 2. */
+enum delivered_map { ELEMENT, LACKS, READ_AT, MAPS };
+/* ELEMENT, by value: its address. LACKS, by node: 0 if it has not been read since all is healed, 1
+ * if nothing is missing, else the missing element plus 2. READ_AT, by node: when that read began.
+ */
 static uint64_t map(uint32_t kind, enum delivered_map which)
 {
     return (uint64_t)kind * MAPS + which;
 }
 
-/* Find an element that is missing from a read, if any. */
-static void judge_read(struct elements *elements, uint32_t kind, struct sim_checker *checker,
-                       const struct sim_history_row *row)
+/* NULL if the world is full. */
+static struct element *element_of(struct elements *elements, uint32_t kind,
+                                  struct sim_checker *checker, uint64_t value)
+{
+    struct element *element =
+        (struct element *)(uintptr_t)sim_checker_get(checker, map(kind, ELEMENT), value);
+    if (!element && (element = sim_checker_alloc(checker, sizeof *element))) {
+        *element = (struct element){
+            .next = elements->latest, .value = value, .known_ns = sim_checker_now_ns(checker)};
+        elements->latest = element;
+        elements->count++;
+        sim_checker_put(checker, map(kind, ELEMENT), value, (uintptr_t)element);
+    }
+    return element;
+}
+
+/* Note which elements a read has. Returns what LACKS holds for it. */
+static uint64_t judge_read(struct elements *elements, uint32_t kind, struct sim_checker *checker,
+                           const struct sim_history_row *row)
 {
     const uint64_t read = ++elements->reads;
     uint64_t lacks = 1;
     for (uint32_t i = 0; i < row->word_count; i++) {
-        sim_checker_put(checker, map(kind, SEEN_BY), row->words[i], read);
+        struct element *element = element_of(elements, kind, checker, row->words[i]);
+        if (element) {
+            element->read = read;
+        }
     }
-    for (uint64_t i = 0; i < elements->acked && lacks == 1; i++) {
-        const uint64_t element = sim_checker_get(checker, map(kind, ACKED), i);
-        lacks = sim_checker_get(checker, map(kind, SEEN_BY), element) == read ? 1 : element + 2;
+    for (struct element *element = elements->latest; element; element = element->next) {
+        uint64_t *latest_ns = element->read == read ? &element->present_ns : &element->absent_ns;
+        *latest_ns = row->invoke_ns > *latest_ns ? row->invoke_ns : *latest_ns;
+        lacks = element->acked && element->read != read ? element->value + 2 : lacks;
     }
-    sim_checker_put(checker, map(kind, LACKS), row->server, lacks);
+    return lacks;
 }
 
 static void delivered_ended(void *state, struct sim_checker *checker,
@@ -103,9 +198,17 @@ static void delivered_ended(void *state, struct sim_checker *checker,
     for (uint32_t kind = 0; kind < 2; kind++) {
         struct elements *elements = &delivered->kinds[kind];
         if (ended_ok(row, writing[kind])) {
-            sim_checker_put(checker, map(kind, ACKED), elements->acked++, row->operation.value);
-        } else if (ended_ok(row, reading[kind]) && delivered->healed) {
-            judge_read(elements, kind, checker, row);
+            struct element *element = element_of(elements, kind, checker, row->operation.value);
+            if (element) {
+                element->acked = true;
+                elements->acked++;
+            }
+        } else if (ended_ok(row, reading[kind])) {
+            const uint64_t lacks = judge_read(elements, kind, checker, row);
+            if (delivered->final.healed) {
+                sim_checker_put(checker, map(kind, LACKS), node_of(checker, row), lacks);
+                sim_checker_put(checker, map(kind, READ_AT), node_of(checker, row), row->invoke_ns);
+            }
         }
     }
 }
@@ -113,14 +216,15 @@ static void delivered_ended(void *state, struct sim_checker *checker,
 static uint32_t delivered_asks(void *state, struct sim_checker *checker, uint32_t node)
 {
     struct delivered *delivered = state;
-    delivered->healed = true;
+    uint32_t function = SIM_NOBODY;
+    heal(&delivered->final, checker);
     for (uint32_t kind = 0; kind < 2; kind++) {
-        if (delivered->kinds[kind].acked > 0 &&
-            sim_checker_get(checker, map(kind, LACKS), node) != 1) {
-            return reading[kind];
-        }
+        const uint32_t next = next_read(&delivered->final, checker, reading[kind],
+                                        sim_checker_get(checker, map(kind, READ_AT), node),
+                                        sim_checker_get(checker, map(kind, LACKS), node) == 1);
+        function = delivered->kinds[kind].acked > 0 && next < function ? next : function;
     }
-    return SIM_NOBODY;
+    return function;
 }
 
 static void judge_node(const struct elements *elements, uint32_t kind, struct sim_checker *checker,
@@ -134,9 +238,51 @@ static void judge_node(const struct elements *elements, uint32_t kind, struct si
         sim_checker_violate(checker, node,
                             "%s still lacks %" PRIu64
                             ", which was acknowledged, although all nodes are healed",
-                            sim_checker_name(checker, node), lacks - 2);
+                            sim_checker_name(checker, node), checks_shown(checker, lacks - 2));
     } else if (lacks == 0 && elements->acked > 0) {
         judge_silence(checker, node, reading[kind]);
+    }
+}
+
+static const struct sim_figure stable_latencies[] = {
+    {"stable_latency_p50",
+     "Median time from when a message is first acknowledged or read until the last read without "
+     "it.",
+     .is_time = true},
+    {"stable_latency_p95", "p95 of that time.", .is_time = true},
+    {"stable_latency_p99", "p99 of that time.", .is_time = true},
+    {"stable_latency_max", "Maximum of that time.", .is_time = true},
+};
+#define STABLE_LATENCIES (sizeof stable_latencies / sizeof *stable_latencies)
+
+static int compare_times(const void *left, const void *right)
+{
+    const uint64_t a = *(const uint64_t *)left;
+    const uint64_t b = *(const uint64_t *)right;
+    return (a > b) - (a < b);
+}
+
+/* As Jepsen's checker set-full: only an element that the latest read has is stable. */
+static void measure_latencies(const struct delivered *delivered, struct sim_checker *checker)
+{
+    static const uint64_t percents[STABLE_LATENCIES] = {50, 95, 99, 100};
+    const size_t most = (size_t)(delivered->kinds[0].count + delivered->kinds[1].count);
+    uint64_t *times = most > 0 ? sim_checker_alloc(checker, most * sizeof *times) : NULL;
+    size_t count = 0;
+    for (uint32_t kind = 0; times && kind < 2; kind++) {
+        for (const struct element *e = delivered->kinds[kind].latest; e; e = e->next) {
+            if (e->read > 0 && e->present_ns >= e->absent_ns) {
+                times[count++] = e->absent_ns > e->known_ns ? e->absent_ns - e->known_ns : 0;
+            }
+        }
+    }
+    if (count > 0) {
+        sim_sort(times, count, sizeof *times, compare_times);
+    }
+    for (uint32_t i = 0; i < STABLE_LATENCIES; i++) {
+        const size_t place = (size_t)(count * percents[i] / 100);
+        sim_checker_figure(checker, i,
+                           count > 0 ? times[place < count ? place : count - 1] : SIM_UNMEASURED);
     }
 }
 
@@ -146,6 +292,7 @@ static void delivered_finish(void *state, struct sim_checker *checker)
     for (uint32_t i = 0; i < 2 * sim_checker_nodes(checker); i++) {
         judge_node(&delivered->kinds[i % 2], i % 2, checker, sim_checker_node(checker, i / 2));
     }
+    measure_latencies(delivered, checker);
 }
 
 /* ---- counted -------------------------------------------------------------------------------- */
@@ -154,11 +301,12 @@ struct counted {
     int64_t least; /* Bounds of the counter's value: operations of */
     int64_t most;  /* unknown outcome count in one of them only. */
     bool asked;
-    bool healed;
+    struct final_reads final;
 };
 
-/* In the check's map, by node: this plus the sum that was read last; 0 if there was no read. */
-#define SUM_ZERO (UINT64_C(1) << 62)
+/* In the check's map, by node: the halves of the sum that was read last, and when that read began;
+ * 0 if there was no read. */
+enum counted_map { SUM_HIGH, SUM_LOW, SUM_READ_AT };
 
 static void counted_ended(void *state, struct sim_checker *checker,
                           const struct sim_history_row *row)
@@ -173,24 +321,32 @@ static void counted_ended(void *state, struct sim_checker *checker,
         counted->asked = true;
         counted->least += done || (perhaps && down) ? delta : 0;
         counted->most += done || (perhaps && !down) ? delta : 0;
-    } else if (ended_ok(row, WORKLOADS_READ_COUNTER) && counted->healed) {
-        sim_checker_put(checker, row->server, 0, SUM_ZERO + row->result);
+    } else if (ended_ok(row, WORKLOADS_READ_COUNTER) && counted->final.healed) {
+        sim_checker_put(checker, node_of(checker, row), SUM_HIGH, row->result >> 32);
+        sim_checker_put(checker, node_of(checker, row), SUM_LOW, row->result & UINT32_MAX);
+        sim_checker_put(checker, node_of(checker, row), SUM_READ_AT, row->invoke_ns);
     }
 }
 
-static bool is_right(const struct counted *counted, uint64_t kept)
+static int64_t sum_of(const struct sim_checker *checker, uint32_t node)
 {
-    const int64_t sum = (int64_t)(kept - SUM_ZERO);
-    return kept && sum >= counted->least && sum <= counted->most;
+    return (int64_t)(sim_checker_get(checker, node, SUM_HIGH) << 32 |
+                     sim_checker_get(checker, node, SUM_LOW));
+}
+
+static bool is_right(const struct counted *counted, int64_t sum)
+{
+    return sum >= counted->least && sum <= counted->most;
 }
 
 static uint32_t counted_asks(void *state, struct sim_checker *checker, uint32_t node)
 {
     struct counted *counted = state;
-    counted->healed = true;
-    return !counted->asked || is_right(counted, sim_checker_get(checker, node, 0))
-               ? SIM_NOBODY
-               : WORKLOADS_READ_COUNTER;
+    const uint64_t read_ns = sim_checker_get(checker, node, SUM_READ_AT);
+    heal(&counted->final, checker);
+    return counted->asked ? next_read(&counted->final, checker, WORKLOADS_READ_COUNTER, read_ns,
+                                      read_ns > 0 && is_right(counted, sum_of(checker, node)))
+                          : SIM_NOBODY;
 }
 
 static void counted_finish(void *state, struct sim_checker *checker)
@@ -198,15 +354,15 @@ static void counted_finish(void *state, struct sim_checker *checker)
     const struct counted *counted = state;
     for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
         const uint32_t node = sim_checker_node(checker, i);
-        const uint64_t kept = sim_checker_get(checker, node, 0);
+        const bool kept = sim_checker_get(checker, node, SUM_READ_AT) > 0;
         if (kept) {
             sim_checker_exercise(checker);
         }
-        if (kept && !is_right(counted, kept)) {
+        if (kept && !is_right(counted, sum_of(checker, node))) {
             sim_checker_violate(checker, node,
                                 "%s counts %" PRId64 ", but all operations add up to %" PRId64
                                 "..%" PRId64,
-                                sim_checker_name(checker, node), (int64_t)(kept - SUM_ZERO),
+                                sim_checker_name(checker, node), sum_of(checker, node),
                                 counted->least, counted->most);
         } else if (!kept && counted->asked) {
             judge_silence(checker, node, WORKLOADS_READ_COUNTER);
@@ -214,67 +370,63 @@ static void counted_finish(void *state, struct sim_checker *checker)
     }
 }
 
-/* ---- logs_agree ----------------------------------------------------------------------------- */
+/* ---- answered ------------------------------------------------------------------------------- */
 
-#define GAP_MAX 1000 /* Offsets may be sparse: check at most so many between two messages. */
+struct answered {
+    uint64_t ended[SIM_FUNCTIONS_MAX];
+    uint64_t ok[SIM_FUNCTIONS_MAX];
+    uint64_t messages[2]; /* Between nodes, and of clients. */
+};
 
-/* The check's map has, by log and offset, the message plus 1; and, by log and offset with this bit,
- * the event after which it was acknowledged. */
-#define SENT (UINT64_C(1) << 63)
+enum answered_figure { OK_SHARE, NODE_MESSAGES, CLIENT_MESSAGES, ANSWERED_FIGURES };
+static const struct sim_figure answered_figures[ANSWERED_FIGURES] = {
+    {"ok_share", "Share of the operations that succeeded, which Maelstrom calls availability.",
+     .is_share = true},
+    {"node_messages", "Messages that programs sent to programs and services, or got from services.",
+     .is_time = false},
+    {"client_messages", "Messages between programs and clients.", .is_time = false},
+};
 
-static void note_message(struct sim_checker *checker, const struct sim_history_row *row,
-                         uint64_t offset, uint64_t message)
+static void answered_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    const uint64_t log = row->operation.key;
-    const uint64_t known = sim_checker_get(checker, log, offset);
-    if (known && known != message + 1) {
-        sim_checker_violate(checker, row->server,
-                            "offset %" PRIu64 " of log %" PRIu64 " holds both message %" PRIu64
-                            " and message %" PRIu64,
-                            offset, log, known - 1, message);
-    }
-    sim_checker_put(checker, log, offset, message + 1);
-}
-
-/* A poll must not skip a message between `from` and the next one returned, if it was acknowledged
- * before the poll began. */
-static void judge_gap(struct sim_checker *checker, const struct sim_history_row *row, uint64_t from,
-                      uint64_t next)
-{
-    const uint64_t log = row->operation.key;
-    for (uint64_t i = from; i < next && i < from + GAP_MAX; i++) {
-        const uint64_t event = sim_checker_get(checker, log, i | SENT);
-        if (event && event < row->invoke_event) {
-            sim_checker_violate(checker, row->server,
-                                "a poll of log %" PRIu64 " returned offset %" PRIu64
-                                ", but not offset %" PRIu64 ", which was acknowledged before",
-                                log, next, i);
-        }
+    struct answered *answered = state;
+    (void)checker;
+    if (checks_is_tell(told, WORKLOADS_TELL_MESSAGE)) {
+        answered->messages[told->words[0]]++;
     }
 }
 
-static void logs_ended(void *state, struct sim_checker *checker, const struct sim_history_row *row)
+static void answered_ended(void *state, struct sim_checker *checker,
+                           const struct sim_history_row *row)
 {
-    (void)state;
-    if (ended_ok(row, WORKLOADS_SEND)) {
-        note_message(checker, row, row->result, row->operation.value);
-        sim_checker_put(checker, row->operation.key, row->result | SENT, row->return_event);
-    } else if (ended_ok(row, WORKLOADS_POLL)) {
-        uint64_t from = row->operation.value;
-        for (uint32_t i = 0; i + 1 < row->word_count; i += 2) {
-            const uint64_t offset = row->words[i];
-            sim_checker_exercise(checker);
-            if (offset < from) {
-                sim_checker_violate(checker, row->server,
-                                    "a poll of log %" PRIu64 " returned offset %" PRIu64
-                                    ", but the next offset must be at least %" PRIu64,
-                                    row->operation.key, offset, from);
-            }
-            note_message(checker, row, offset, row->words[i + 1]);
-            judge_gap(checker, row, from, offset);
-            from = offset + 1;
+    struct answered *answered = state;
+    (void)checker;
+    answered->ended[row->operation.function]++;
+    answered->ok[row->operation.function] += row->outcome == SIM_OUTCOME_OK;
+}
+
+static void answered_finish(void *state, struct sim_checker *checker)
+{
+    const struct answered *answered = state;
+    uint64_t ended = 0;
+    uint64_t ok = 0;
+    for (uint32_t function = 0; function < SIM_FUNCTIONS_MAX; function++) {
+        const uint64_t count = answered->ended[function];
+        ended += count;
+        ok += answered->ok[function];
+        if (count == 0 || !checks_maelstrom(checker)) {
+            continue;
+        }
+        sim_checker_exercise(checker);
+        if (answered->ok[function] == 0) {
+            sim_checker_violate(checker, SIM_NOBODY, "no %s succeeded, of %" PRIu64,
+                                sim_operation_type(sim_checker_kind(checker), function)->name,
+                                count);
         }
     }
+    sim_checker_figure(checker, OK_SHARE, ended > 0 ? ok * SIM_PPM / ended : SIM_UNMEASURED);
+    sim_checker_figure(checker, NODE_MESSAGES, answered->messages[false]);
+    sim_checker_figure(checker, CLIENT_MESSAGES, answered->messages[true]);
 }
 
 /* ---- The table ------------------------------------------------------------------------------ */
@@ -287,16 +439,41 @@ const struct sim_check_kind workloads_checks[WORKLOADS_CHECKS] = {
     {.name = "delivered",
      .summary = "After healing, each node has all messages and elements that were acknowledged.",
      .state_bytes = sizeof(struct delivered),
+     .told = note_asked,
      .ended = delivered_ended,
      .asks = delivered_asks,
-     .finish = delivered_finish},
+     .finish = delivered_finish,
+     .figures = stable_latencies,
+     .figure_count = STABLE_LATENCIES},
     {.name = "counted",
      .summary = "After healing, each node's counter equals the sum of the changes.",
      .state_bytes = sizeof(struct counted),
+     .told = note_asked,
      .ended = counted_ended,
      .asks = counted_asks,
      .finish = counted_finish},
     {.name = "logs_agree",
      .summary = "Each offset of a log always holds the same message, and polls skip no message.",
-     .ended = logs_ended},
+     .told = logs_agree_told,
+     .ended = logs_agree_ended},
+    {.name = "logs_complete",
+     .summary =
+         "With `maelstrom`: after healing, some poll has returned each acknowledged message.",
+     .state_bytes = sizeof(struct logs_complete),
+     .told = logs_complete_told,
+     .asks = logs_complete_asks,
+     .finish = logs_complete_finish},
+    {.name = "read_uncommitted",
+     .summary = "With `maelstrom`: no transactions overwrite each other in a cycle (G0).",
+     .state_bytes = sizeof(struct overwrites),
+     .ended = overwrites_ended,
+     .finish = overwrites_finish},
+    {.name = "answered",
+     .summary = "With `maelstrom`: each type of operation succeeds at least once.",
+     .state_bytes = sizeof(struct answered),
+     .told = answered_told,
+     .ended = answered_ended,
+     .finish = answered_finish,
+     .figures = answered_figures,
+     .figure_count = ANSWERED_FIGURES},
 };

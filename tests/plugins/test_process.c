@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "nodes/process/workloads.h"
+#include "nodes/supervisor/machine.h"
 #include "tests/support/command_line.h"
 #include "tests/support/scenarios.h"
 
@@ -109,6 +110,10 @@ Test(process, bad_programs_are_findings)
     } rows[] = {
         {"sh -c 'exit 3'", "exited with code 3"},
         {"echo oops >&2; exit 1", "its last output: oops"},
+        {"printf 'panic: boom\\n\\nmain.main()\\n\\tmain.go:9\\n' >&2; exit 2",
+         "its last output: panic: boom"},
+        {"printf 'Error: boom\\n    at f\\n\\nNode.js v18\\n' >&2; exit 1",
+         "its last output: Error: boom"},
         {"sh -c 'kill -SEGV $$'", "signal 11"},
         {"printf half; sleep 9", "in the middle of a line"},
         {"echo hello; cat", "not a valid message"},
@@ -330,4 +335,78 @@ Test(process, times_are_given_once)
     cr_expect_str_eq(outcome.detail, "");
     cr_expect_gt(outcome.answered, 100);
     cr_expect_eq(outcome.workloads[1], SIM_HOLDS, "unique_ids");
+}
+
+/* ---- Programs for the shell that talk to a service --------------------------------------------
+ */
+
+#define SHELL_NODE                                                                                 \
+    "nodes[0].config.command=say() { echo '{\"src\":\"n1\",\"dest\":\"'$1'\",\"body\":{'$2'}}'; "  \
+    "}; "                                                                                          \
+    "ask() { say $1 $2; read answer; }; read init; say c0 '\"in_reply_to\":1'; "
+
+Test(process, services_keep_long_integers)
+{
+    const char *const sets[] = {
+        SHELL_NODE "ask lin-kv '\"type\":\"write\",\"key\":1,\"value\":9007199254740993'; "
+                   "ask lin-kv '\"type\":\"cas\",\"key\":1,\"from\":9007199254740992,\"to\":1'; "
+                   "ask lin-kv '\"type\":\"read\",\"key\":1'; echo $answer >&2; exit 1",
+        "nodes[0].count=1", "clients=[]", "faults=[]", "expect={\"n.crash_free\": \"violated\"}"};
+    const struct outcome outcome = run("nodes/process/example/proxy.json", sets, 5);
+    cr_expect(strstr(outcome.detail, "\"value\":9007199254740993"), "%s", outcome.detail);
+}
+
+/* One node writes 20 values, and another then reads for the first time. */
+Test(process, the_first_read_of_seq_kv_may_be_stale)
+{
+    const char *const sets[] = {
+        SHELL_NODE
+        "case $init in *'\"node_id\":\"n1\"'*) i=0; while [ $i -lt 20 ]; do i=$((i + 1)); "
+        "ask seq-kv '\"type\":\"write\",\"key\":1,\"value\":'$i; done; say n2 '\"type\":\"go\"'; "
+        "read end;; "
+        "esac; read go; ask seq-kv '\"type\":\"read\",\"key\":1'; echo $answer >&2; exit 1",
+        "nodes[0].count=2", "clients=[]", "faults=[]", "expect={\"n.crash_free\": \"violated\"}"};
+    const struct outcome outcome = run("nodes/process/example/proxy.json", sets, 5);
+    cr_expect(strstr(outcome.detail, "read_ok"), "%s", outcome.detail);
+    cr_expect_not(strstr(outcome.detail, "\"value\":20"), "%s", outcome.detail);
+}
+
+/* ---- What the supervisor adds -----------------------------------------------------------------
+ */
+
+static bool is_supervised(void)
+{
+    return false;
+}
+
+/* It has no dynamic libc, like a program in Go, and shows a broadcast only after 2 s. */
+static const char static_program[] =
+    "#include <stdio.h>\n#include <stdlib.h>\n#include <string.h>\n#include <time.h>\n"
+    "#define AFTER(key) atol(strstr(line, key) + strlen(key))\n"
+    "int main(void) { char line[999]; long got = 0; time_t start = time(0);\n"
+    "  while (fgets(line, sizeof line, stdin)) {\n"
+    "    got = strstr(line, \"broadcast\") && !got ? AFTER(\"message\\\":\") : got;\n"
+    "    "
+    "printf(\"{\\\"dest\\\":\\\"c%ld\\\",\\\"body\\\":{\\\"in_reply_to\\\":%ld,\\\"messages\\\":[%"
+    "ld]}}\\n\",\n"
+    "      AFTER(\"src\\\":\\\"c\"), AFTER(\"msg_id\\\":\"), time(0) > start + 2 ? got : 0);\n"
+    "    fflush(stdout); } }\n";
+
+Test(process, a_verdict_that_rests_on_the_real_clock_is_unknown, .init = make_folder,
+     .fini = remove_folder)
+{
+    char path[100];
+    (void)snprintf(path, sizeof path, "%s/node.c", folder);
+    FILE *file = fopen(path, "w");
+    cr_assert(file && fputs(static_program, file) >= 0 && fclose(file) == 0);
+    if (shell_exit("cc -static $D/node.c -o $D/node") != 0) {
+        cr_skip_test("a static libc is missing");
+    }
+    /* The only broadcast is the one that shows progress at the end. */
+    EXPECT_EXIT(is_supervised() ? 0 : 1,
+                "run nodes/process/example/gossip.json --trust --verbose --set nodes[0].count=1 "
+                "--set nodes[0].config.command=$D/node --set faults=[] --set duration=1s --set "
+                "'clients=[{\"operations\": {\"broadcast\": 1}, \"start\": \"1001ms\", \"think\": "
+                "\"1ms\"}]'",
+                is_supervised() ? "holds        delivered" : "unknown      delivered");
 }

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Messages, a set and a counter that spread by gossip, and logs for a node that is alone."""
 import json
 import os
@@ -12,6 +13,7 @@ messages, elements = set(), set()
 counts = {}  # By node: what was added there, up and down.
 logs, committed = {}, {}
 ids = 0
+broadcasts = False  # Maelstrom sends a topology for that workload only.
 
 
 def send(dest, body):
@@ -41,6 +43,8 @@ def add(body):
 
 
 def read():
+    if broadcasts:
+        return {"messages": list(messages)}
     total = sum(up - down for up, down in counts.values())
     return {"messages": list(messages), "value": total if counts else list(elements)}
 
@@ -50,10 +54,12 @@ def poll(offsets):
 
 
 def answer(body):
-    global me, nodes, ids
+    global me, nodes, ids, broadcasts
     kind = body["type"]
     if kind == "init":
         me, nodes = body["node_id"], body["node_ids"]
+    elif kind == "topology":
+        broadcasts = True
     elif kind == "echo":
         return {"echo": body["echo"]}
     elif kind == "generate":

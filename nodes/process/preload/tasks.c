@@ -2,7 +2,7 @@
  * (/proc/ID/schedstat). Both are read twice for all threads: if each slept both times and none ran
  * in between, there was a moment at which all slept. A thread counts as running from the instant at
  * which another one wakes it. */
-#include "nodes/process/tasks.h"
+#include "nodes/process/preload/tasks.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "nodes/process/page.h"
+#include "nodes/process/preload/page.h"
 
 struct task {
     pid_t id;

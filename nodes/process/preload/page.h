@@ -1,7 +1,7 @@
 /* The memory shared by a real process and the simulator: the clocks, and the deadlines of waiting
- * threads. The preloaded library (shim.c) and the simulator (host.c) both map it. */
-#ifndef NODES_PROCESS_PAGE_H
-#define NODES_PROCESS_PAGE_H
+ * threads. The preloaded library (shim.c) and the simulator (child.c) both map it. */
+#ifndef NODES_PROCESS_PRELOAD_PAGE_H
+#define NODES_PROCESS_PRELOAD_PAGE_H
 
 #include <stdatomic.h>
 #include <stdint.h>

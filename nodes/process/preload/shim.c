@@ -30,7 +30,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "nodes/process/page.h"
+#include "nodes/process/preload/page.h"
 
 #define SECOND UINT64_C(1000000000)
 

@@ -1,6 +1,6 @@
 /* Do all threads of a process, and of those that it has started, sleep? */
-#ifndef NODES_PROCESS_TASKS_H
-#define NODES_PROCESS_TASKS_H
+#ifndef NODES_PROCESS_PRELOAD_TASKS_H
+#define NODES_PROCESS_PRELOAD_TASKS_H
 
 #include <stdbool.h>
 #include <stddef.h>
