@@ -6,6 +6,7 @@
 
 #include "nodes/process/dialect.h"
 #include "nodes/process/workloads.h"
+#include "sim/client/history.h"
 #include "sim/world/program.h"
 
 #define COMMIT_ID 1000000000 /* The commit after a poll has this plus the poll's "msg_id". */

@@ -2,7 +2,7 @@
 #ifndef SIM_WORLD_PROGRAM_H
 #define SIM_WORLD_PROGRAM_H
 
-#include "sim/client/history.h"
+#include "sim/node.h"
 
 /* The open operation of a workload's client with this sequence number, if it was sent to this
  * node's group; else NULL. Valid during the event. */

@@ -42,7 +42,7 @@ def transact(parts: list[Any]) -> Iterator[list[Any]]:
         if f == "r":
             value = (lists if workload == "txn-list-append" else registers).get(key)
             value = list(value) if isinstance(value, list) else value
-            if "reverses" in bugs and value and len(value) % 2:
+            if "reverses" in bugs and isinstance(value, list) and len(value) % 2:
                 value.reverse()
         elif f == "append":
             lists.setdefault(key, []).append(small(value))
