@@ -131,6 +131,8 @@ static _Noreturn void become(const struct start *start)
     (void)setenv("PYTHONHASHSEED", "0", 1);
     (void)setenv("PYTHONDONTWRITEBYTECODE", "1", 1);
     (void)setenv("TZ", "UTC", 1);
+    /* All JVMs would lock the same real file, which is named after the simulated process id. */
+    (void)setenv("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData", 0);
     (void)execl("/bin/sh", "sh", "-c", start->command, (char *)NULL);
     _exit(127);
 }
