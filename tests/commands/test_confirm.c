@@ -72,4 +72,6 @@ Test(confirm, refuses_what_it_cannot_do)
     EXPECT_EXIT(2, "confirm " BUG " --before false", "finds no violation with this seed");
     EXPECT_EXIT(0, "run scenarios/raft/leader_isolated_then_healed.json --out $D/good.db");
     EXPECT_EXIT(2, "confirm $D/good.db", "nothing was violated in this run");
+    EXPECT_EXIT(0, "sweep " BUG " --seeds 1..1 --out $D/sweep.db");
+    EXPECT_EXIT(2, "confirm $D/sweep.db", "holds a sweep, not a run", "`failures`");
 }
