@@ -9,6 +9,7 @@ nodes_libraries = []
 subdir('base') # What several kinds share.
 subdir('kv')
 subdir('store')
+subdir('supervisor')
 foreach folder : [
   'echo',
   'raft',

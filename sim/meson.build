@@ -130,6 +130,7 @@ sim_sources = files(
   'fault/select.c',
   'fault/swarm.c',
   'host/host.c',
+  'host/outside.c',
   'measure/leadership.c',
   'measure/metrics.c',
   'net/close.c',

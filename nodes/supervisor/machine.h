@@ -15,12 +15,9 @@
 #ifndef NODES_SUPERVISOR_MACHINE_H
 #define NODES_SUPERVISOR_MACHINE_H
 
-#include "sim/node.h"
+#include "nodes/supervisor/calls/notice.h"
 
 struct machine; /* On the heap, since no snapshot can hold a process. */
-
-/* TCP and UDP between machines. */
-extern const struct sim_protocol machine_protocol;
 
 /* Why programs cannot be supervised here, as a sentence; NULL if they can. */
 const char *machine_unavailable(void);
@@ -68,24 +65,6 @@ void machine_run(struct machine *machine);
 /* If the event is the machine's (its timer, its protocol, a sync, a closed connection, the end of a
  * pause), handle it, call machine_run() and return true. */
 bool machine_event(struct machine *machine, const struct sim_event *event);
-
-enum machine_notice_kind {
-    MACHINE_OUTPUT,  /* text: a line of standard output, without its end */
-    MACHINE_LOG,     /* text: a line of standard error */
-    MACHINE_ENDED,   /* status: as waitpid() gives it; text: "exited with code 1" */
-    MACHINE_LISTENS, /* status: a TCP port on which the program has begun to listen */
-    MACHINE_REFUSED, /* text: a system call that is not simulated and failed; once for each */
-    /* The machine cannot go on: a limit, an endless loop. text: the rest of a sentence whose
-     * subject is the program, such as "computed for 10 s without a system call". */
-    MACHINE_FAILED,
-};
-
-struct machine_notice {
-    enum machine_notice_kind kind;
-    uint32_t program;
-    int status;
-    const char *text; /* Valid until the next call with this machine. */
-};
 
 /* Take the oldest notice; false if there is none. */
 bool machine_next(struct machine *machine, struct machine_notice *notice);

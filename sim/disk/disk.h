@@ -135,4 +135,17 @@ uint64_t sim_disk_peak_bytes(const struct sim_disk *disk); /* The most that it h
 /* Has a write failed because its node used up the capacity, since the disk was empty? */
 bool sim_disk_was_full(const struct sim_disk *disk);
 
+enum sim_disk_event {
+    SIM_DISK_POWER_CUT, /* Unsynced changes are lost. */
+    SIM_DISK_SHUT_DOWN, /* Everything is synced. */
+    SIM_DISK_DISCARDED, /* By a wipe, or because the run is over. */
+};
+
+/* The content of a disk that is kept outside of the world. It outlives crashes. `event` is called
+ * after the kind's `stopped`, and returns the number of changes lost. */
+struct sim_outside_disk {
+    void *content; /* NULL: none yet. The world resets it after SIM_DISK_DISCARDED. */
+    uint32_t (*event)(void *content, enum sim_disk_event event);
+};
+
 #endif

@@ -27,7 +27,8 @@ static void take_down(struct sim_world *world, struct sim_activation *a, uint32_
     const uint32_t kind = sim_activation_fault(world, a)->kind;
     (kind == SIM_FAULT_KILL ? sim_host_kill : sim_host_crash)(world, node);
     if (kind == SIM_FAULT_WIPE) {
-        env->has_stored |= sim_disk_used_bytes(env->disk) > 0;
+        env->has_stored |= sim_disk_used_bytes(env->disk) > 0 || env->outside.content;
+        (void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
         sim_disk_wipe(env->disk);
         env->data_lost_ns = world->now_ns;
         sim_client_service_wiped(world, env->plan->group);

@@ -324,7 +324,8 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
     env->up = false;
     env->down_ns = world->now_ns;
     forget_volatile(world, env);
-    const uint32_t lost = sim_disk_crash(env->disk);
+    const uint32_t lost =
+        sim_disk_crash(env->disk) + sim_host_tell_outside(env, SIM_DISK_POWER_CUT);
     env->data_lost_ns = lost > 0 ? world->now_ns : env->data_lost_ns;
     world->metrics.crashes++;
     sim_world_record(world, SIM_REC_CRASH, node, SIM_NOBODY, 0, 0, env->incarnation, lost);
@@ -380,6 +381,7 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
     env->down_ns = world->now_ns;
     forget_volatile(world, env);
     (void)sim_disk_crash(env->disk); /* A lying disk still loses writes. */
+    (void)sim_host_tell_outside(env, SIM_DISK_SHUT_DOWN);
     env->refuses = true;
     sim_world_record(world, SIM_REC_LEAVE, node, SIM_NOBODY, 0, 0, env->incarnation, 0);
     sim_checks_crashed(world->nodes[node].checks, node);

@@ -111,7 +111,8 @@ static uint32_t resolve(struct sim_world *world, struct sim_link *link, uint32_t
 static bool is_stream(const struct sim_world *world, const struct sim_link *link, uint32_t from,
                       uint32_t to)
 {
-    switch ((enum sim_transport)link->set->knobs.transport) {
+    switch (
+        (enum sim_transport)(world->transport ? world->transport : link->set->knobs.transport)) {
     case SIM_TRANSPORT_DATAGRAM:
         return false;
     case SIM_TRANSPORT_STREAM:

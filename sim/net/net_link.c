@@ -61,6 +61,12 @@ static const struct sim_knob_set *intern(struct sim_world *world,
     return set;
 }
 
+static bool is_shared(const struct sim_world *world, uint32_t from, uint32_t to)
+{
+    return from < world->server_count && to < world->server_count &&
+           (world->nodes[from].shares_streams || world->nodes[to].shares_streams);
+}
+
 /* The knobs between two nodes without faults: the standard values, changed by the plan's rules in
  * order. */
 static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32_t from,
@@ -69,6 +75,9 @@ static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32
     struct sim_link_knobs knobs;
     /* With the padding, since sets are compared as bytes. */
     memcpy(&knobs, &world->link_defaults, sizeof knobs);
+    if (is_shared(world, from, to)) {
+        knobs.user_timeout_ns = 924 * SIM_S; /* Linux's tcp_retries2 = 15. */
+    }
     const struct sim_plan *plan = world->plan;
     for (uint32_t i = 0; i < plan->link_count; i++) {
         const struct sim_link_rule *rule = &plan->links[i];
@@ -119,6 +128,7 @@ static void link_update(struct sim_world *world, struct sim_link *link, uint32_t
 {
     const struct sim_plan *plan = world->plan;
     const size_t pair = (size_t)world->nodes[from].zone * plan->zone_count + world->nodes[to].zone;
+    link->shared = is_shared(world, from, to);
     link->base_ns = plan->base_ns ? plan->base_ns[pair] : 0;
     link->price_nano_per_gb = plan->price_nano_per_gb ? plan->price_nano_per_gb[pair] : 0;
     const struct sim_knob_set *standard = standard_knobs(world, from, to);

@@ -65,7 +65,8 @@ static void connect(struct sim_world *world, struct sim_stream *s)
             world->now_ns, round_trips * sim_add_sat(journey.delay_ns, journey.ack_delay_ns));
         s->connected_ns = done < s->connected_ns ? done : s->connected_ns;
     }
-    const uint64_t retry = sim_add_sat(world->now_ns, CONNECT_RETRY_NS << s->backoff);
+    const uint64_t retry =
+        sim_add_sat(world->now_ns, CONNECT_RETRY_NS << (s->link->shared ? 0 : s->backoff));
     const uint64_t end = sim_add_sat(s->answered_ns, s->link->set->knobs.user_timeout_ns);
     if (s->connected_ns <= retry) {
         s->state = SIM_STREAM_HANDSHAKE;

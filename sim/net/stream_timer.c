@@ -52,7 +52,8 @@ uint64_t sim_sender_timeout_ns(const struct sim_stream *s)
     const uint64_t spread =
         4 * s->deviation_ns > SIM_STREAM_RTO_MIN_NS ? 4 * s->deviation_ns : SIM_STREAM_RTO_MIN_NS;
     uint64_t timeout = s->rtt_ns + spread;
-    for (uint32_t i = 0; i < s->backoff && timeout < RTO_MAX_NS; i++) {
+    const uint64_t doubles_below = s->link->shared ? SIM_S / 2 : RTO_MAX_NS;
+    for (uint32_t i = 0; i < s->backoff && timeout < doubles_below; i++) {
         timeout *= 2;
     }
     return timeout < RTO_MAX_NS ? timeout : RTO_MAX_NS;

@@ -400,9 +400,10 @@ void sim_world_cut_short(struct sim_world *world)
 void sim_world_close(struct sim_world *world)
 {
     for (uint32_t i = 0; i < world->server_count; i++) {
-        const struct sim_env *env = &world->nodes[i];
+        struct sim_env *env = &world->nodes[i];
         if (env->kind->stopped) {
             env->kind->stopped(env->state);
+            (void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
         }
     }
 }

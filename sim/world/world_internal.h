@@ -96,6 +96,7 @@ struct sim_link {
     uint32_t resolved_address;
     uint32_t keep_alive_kinds; /* Bits by kind: those sent by */
     uint64_t keep_alive_event; /* the node event of this number. */
+    bool shared;               /* Its stream carries many connections: sim/host/outside.h. */
     bool bad_state;            /* Gilbert-Elliott. */
     bool unreported;           /* A cut hides from its sender that a connection has ended. */
     bool overridden;           /* Some fate override concerns this link. */
@@ -190,6 +191,8 @@ struct sim_env {
     struct sim_load load;
     uint64_t down_ns;      /* When its process last ended; 0: never. */
     uint64_t data_lost_ns; /* When its disk last lost or corrupted data; 0: never. */
+    struct sim_outside_disk outside;
+    bool shares_streams; /* sim_use_shared_streams() */
 };
 
 struct sim_caller;         /* call.c */
@@ -246,6 +249,7 @@ struct sim_world {
     char last_words[400];  /* The message of sim_fail(). */
     char *notes;           /* Lines of sim_note(); NULL: none. */
     bool real_clock;       /* sim_uses_real_clock() was called. */
+    uint8_t transport;     /* Its enum sim_transport, if the sender chose one. */
     bool ended;
     bool out_of_memory;
     bool failed;
@@ -327,6 +331,10 @@ void sim_world_dispatch(struct sim_world *world, struct sim_env *env,
 
 /* ---- guard.c --------------------------------------------------------------------------- */
 void sim_world_guard(struct sim_world *world);
+
+/* ---- outside.c ------------------------------------------------------------------------- */
+/* Tell a disk outside of the world, if the node has one. Returns the changes that it lost. */
+uint32_t sim_host_tell_outside(struct sim_env *env, enum sim_disk_event event);
 
 /* ---- host.c ---------------------------------------------------------------------------- */
 /* Reset the timers to those that the kind has names for, none of them set. False: no memory. */

@@ -1,0 +1,28 @@
+#!/usr/bin/env python3
+"""Writes the vDSO and the names of the system calls as C: generate.py OUT.c VDSO COMPILER..."""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+
+def main() -> None:
+    out, vdso, *compiler = sys.argv[1:]
+    macros = subprocess.run(
+        [*compiler, "-dM", "-E", "-"], input="#include <sys/syscall.h>", text=True, capture_output=True, check=True
+    ).stdout
+    calls = sorted((int(number), name) for name, number in re.findall(r"#define __NR_(\w+) (\d+)\b", macros))
+    names = ", ".join(f'[{number}] = "{name}"' for number, name in calls if number < 512)
+    image = ", ".join(map(str, Path(vdso).read_bytes()))
+    Path(out).write_text(
+        '#include "nodes/supervisor/guest/guest.h"\n\n'
+        f"const char *const guest_call_names[GUEST_CALLS] = {{{names}}};\n"
+        f"const uint8_t guest_vdso[] = {{{image}}};\n"
+        "const size_t guest_vdso_bytes = sizeof guest_vdso;\n"
+        '_Static_assert(sizeof guest_vdso <= GUEST_STUB_AT - GUEST_VDSO_AT, "the vDSO fits");\n',
+        encoding="ascii",
+    )
+
+
+main()

@@ -1,0 +1,261 @@
+#include "nodes/supervisor/machine.h"
+
+#include "nodes/supervisor/scheduler.h"
+
+#define START_NS_MAX SIM_MS /* Servers that seed from the clock must not start together. */
+
+const char *machine_unavailable(void)
+{
+    return guest_unavailable();
+}
+
+void machine_address(uint32_t node, char address[MACHINE_ADDRESS_BYTES])
+{
+    const uint32_t number = network_address(node);
+    (void)snprintf(address, MACHINE_ADDRESS_BYTES, "10.0.%u.%u", number >> 8 & 0xff, number & 0xff);
+}
+
+/* ---- Files --------------------------------------------------------------------------------- */
+
+static struct inode *inode_at(struct machine *m, const char *path)
+{
+    struct place place;
+    return disk_walk(m->disk, m->disk->root, path, true, &place) == 0 ? place.inode : NULL;
+}
+
+static void mount(struct machine *m, const char *path, const char *real_path, bool is_open)
+{
+    const struct inode *old = inode_at(m, path);
+    if (old && old->real && strcmp(old->real, real_path) == 0 && old->is_open == is_open) {
+        return;
+    }
+    struct inode *inode = disk_real_inode(m->disk, real_path, true);
+    if (!inode) {
+        notice_failure(m, 0, "needs %s, which does not exist", real_path);
+        return;
+    }
+    inode->is_open = is_open;
+    disk_place(m->disk, path, inode);
+}
+
+void machine_mount(struct machine *machine, const char *path, const char *real_path)
+{
+    mount(machine, path, real_path, false);
+}
+
+static void open_folders(struct machine *m, const char *folders)
+{
+    while (folders && *folders) {
+        const size_t length = strcspn(folders, ":");
+        char given[PATH_MAX];
+        char path[PATH_MAX];
+        (void)snprintf(given, sizeof given, "%.*s", (int)length, folders);
+        const char *real = realpath(given, path) ? path : given;
+        if (length > 0) {
+            mount(m, real, real, true);
+        }
+        folders += length + (folders[length] == ':');
+    }
+}
+
+void machine_install(struct machine *machine, const char *path, const char *text)
+{
+    if (!inode_at(machine, path)) {
+        disk_place(machine->disk, path, disk_text_inode(machine->disk, text, strlen(text)));
+    }
+}
+
+/* ---- Life ---------------------------------------------------------------------------------- */
+
+struct machine *machine_boot(struct sim_env *env, const struct machine_options *options)
+{
+    static struct guest_page no_page;
+    struct machine *m = disk_alloc(sizeof *m);
+    const bool is_new = !sim_outside_disk(env)->content;
+    m->env = env;
+    m->disk = disk_of(env);
+    m->cpus = options->cpus;
+    m->memory_bytes = options->memory_bytes;
+    m->timer = sim_timers(env, 1);
+    m->buffer = disk_alloc(TRANSFER_BYTES);
+    m->next_port = sim_random_u32(env) >> 16;
+    m->idle = true;
+    guest_watch_open();
+    if (!guest_shared_open(&m->shared)) {
+        notice_failure(m, 0, "could not be started: %s", strerror(errno));
+        guest_shared_close(&m->shared);
+        m->shared = (struct guest_shared){.file = -1, .page = &no_page};
+    }
+    scheduler_set_clocks(m);
+    if (is_new) {
+        disk_place(m->disk, "/data", disk_new_inode(m->disk, S_IFDIR | 0700));
+    }
+    proc_install(m);
+    open_folders(m, options->open_folders);
+    return m;
+}
+
+void machine_stop(struct machine *machine)
+{
+    struct machine *m = machine;
+    if (!m) {
+        return;
+    }
+    m->halted = true;
+    for (struct process *process = m->processes; process; process = process->next) {
+        process->parent = NULL;
+    }
+    for (struct process *process = m->processes; process; process = process->next) {
+        if (process->first) {
+            process_end(m, process, SIGKILL);
+        }
+    }
+    processes_sweep(m);
+    for (struct program *program = m->programs; program < m->programs + m->program_count;
+         program++) {
+        file_release(m, program->input);
+        free(program->lines[0].data);
+        free(program->lines[1].data);
+    }
+    while (notice_take(m, &(struct machine_notice){.program = 0})) {
+    }
+    if (m->shared.file >= 0) {
+        guest_shared_close(&m->shared);
+    }
+    guest_watch_close();
+    free(m->programs);
+    free(m->threads);
+    free(m->buffer);
+    free(m);
+}
+
+/* ---- Programs ------------------------------------------------------------------------------ */
+
+static bool launch(struct machine *m, struct guest *guest, const char *command,
+                   const char *const *environment)
+{
+    const bool is_plain = !strpbrk(command, ";&|()`\n") &&
+                          !memchr(command, '=', strcspn(command, " ")) &&
+                          strncmp(command, "exec ", 5) != 0;
+    struct bytes line = {0};
+    bytes_append(&line, "exec ", is_plain ? 5 : 0);
+    bytes_append(&line, command, strlen(command));
+    uint8_t random[16];
+    random_fill(m, random, sizeof random);
+    const bool ok = guest_launch(guest, &m->shared, (char *)line.data, environment, random);
+    free(line.data);
+    return ok;
+}
+
+uint32_t machine_start(struct machine *machine, const char *command, const char *folder,
+                       const char *const *environment)
+{
+    struct machine *m = machine;
+    const uint32_t number = m->program_count++;
+    struct file *input[2];
+    struct guest guest;
+    pipe_new(m, input, 0);
+    input[0]->references++;
+    input[1]->references++;
+    m->programs = disk_resize(m->programs, m->program_count * sizeof *m->programs);
+    m->programs[number] = (struct program){.input = input[1]};
+    if (!inode_at(m, folder)) { /* It lies in one of the folders that are hidden. */
+        machine_mount(m, folder, folder);
+    }
+    if (!m->failed && launch(m, &guest, command, environment)) {
+        struct process *process = process_new(m, number);
+        struct thread *t = thread_new(m, process, &guest);
+        m->programs[number].process_id = process->group = process->id;
+        process->folder = inode_at(m, folder);
+        process->executable = inode_at(m, "/bin/sh");
+        process->umask = 022;
+        disk_hold(process->executable);
+        descriptor_set(m, process, 0, input[0], false);
+        descriptor_set(m, process, 1, output_new(m, number, 0), false);
+        descriptor_set(m, process, 2, output_new(m, number, 1), false);
+        scheduler_set_clocks(m);
+        m->shared.page->now_ns += sim_random_between(m->env, 0, START_NS_MAX);
+        (void)snprintf(t->name, sizeof t->name, "sh");
+        m->idle = false;
+    } else {
+        const char *why = machine_unavailable();
+        notice_failure(m, number, "could not be started: %s",
+                       why ? why : "the operating system refused to create another process");
+    }
+    file_release(m, input[0]);
+    return number;
+}
+
+void machine_input(struct machine *machine, uint32_t program, const void *data, size_t size_bytes)
+{
+    pipe_append(machine, machine->programs[program].input, data, size_bytes);
+}
+
+void machine_signal(struct machine *machine, uint32_t program, int signal)
+{
+    struct process *process = process_find(machine, machine->programs[program].process_id);
+    siginfo_t info;
+    memset(&info, 0, sizeof info);
+    info.si_signo = signal;
+    if (process) {
+        scheduler_set_clocks(machine);
+        signal_send(machine, process, NULL, &info);
+    }
+}
+
+/* ---- Events -------------------------------------------------------------------------------- */
+
+void machine_run(struct machine *machine)
+{
+    scheduler_run(machine);
+}
+
+bool machine_event(struct machine *machine, const struct sim_event *event)
+{
+    scheduler_set_clocks(machine);
+    if (event->kind == SIM_EVENT_MESSAGE && event->protocol == &machine_protocol) {
+        network_receive(machine, event->from, event->message_kind, event->data, event->size_bytes);
+    } else if (event->kind == SIM_EVENT_SYNCED) {
+        sync_finish(machine, event->token, event->status == SIM_OK);
+    } else if (event->kind == SIM_EVENT_CLOSED) {
+        network_closed(machine, event->from);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == machine->timer) {
+        machine->stops = false;
+    } else if (event->kind != SIM_EVENT_RESUME) {
+        return false;
+    }
+    scheduler_run(machine);
+    return true;
+}
+
+bool machine_next(struct machine *machine, struct machine_notice *notice)
+{
+    return notice_take(machine, notice);
+}
+
+bool machine_is_idle(const struct machine *machine)
+{
+    return machine->idle;
+}
+
+bool machine_has_timeout(const struct machine *machine, uint32_t program)
+{
+    for (uint32_t i = 0; i < machine->thread_count; i++) {
+        const struct thread *t = machine->threads[i];
+        if (t->process->program == program && t->deadline_ns != SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *machine_half_line(struct machine *machine, uint32_t program)
+{
+    const struct bytes *line = &machine->programs[program].lines[0];
+    return line->end > 0 ? (const char *)line->data : NULL;
+}
+
+bool machine_disk_failed(const struct machine *machine)
+{
+    return machine->disk->failed;
+}

@@ -1,0 +1,217 @@
+/* One thread runs at a time, until its next system call. Computing takes no virtual time; a call
+ * takes a little. The machine's clock so runs ahead of the node's, by at most one slice. */
+#include "nodes/supervisor/scheduler.h"
+
+#include <inttypes.h>
+
+#define SLICE_NS (100 * SIM_US)
+#define CALL_NS (2 * SIM_US)
+/* A machine that is never idle is polling, and would make virtual time crawl. So a call costs twice
+ * as much after each so many calls, up to 1 ms. */
+#define BUSY_CALLS 16384
+#define BUSY_DOUBLINGS_MAX 9
+#define SWITCH_ONE_IN 8
+#define CLOCK_READS 200 /* Between two calls, before reading the clock counts as one. */
+#define COMPUTING_S_MAX 10
+
+static uint64_t node_ns(const struct machine *m)
+{
+    return MONOTONIC_BEGIN_NS + sim_monotonic_ns(m->env);
+}
+
+void scheduler_set_clocks(struct machine *m)
+{
+    struct guest_page *page = m->shared.page;
+    const uint64_t gap_ns = WALL_BEGIN_NS + sim_wall_ns(m->env) - node_ns(m);
+    for (uint32_t i = 0; gap_ns != page->wall_gap_ns && i < m->thread_count; i++) {
+        struct thread *t = m->threads[i];
+        if (t->on_wall_clock && t->deadline_ns != SIM_NEVER) {
+            const uint64_t wall_ns = t->deadline_ns + page->wall_gap_ns;
+            t->deadline_ns = wall_ns > gap_ns ? wall_ns - gap_ns : 0;
+        }
+    }
+    page->wall_gap_ns = gap_ns;
+    page->now_ns = page->now_ns > node_ns(m) ? page->now_ns : node_ns(m);
+    m->disk->wall_ns = page->now_ns + gap_ns;
+}
+
+/* ---- Limits -------------------------------------------------------------------------------- */
+
+static void check_memory(struct machine *m, uint32_t program)
+{
+    uint64_t size_bytes = 0;
+    m->looked_at_tick = guest_ticks();
+    for (const struct process *process = m->processes; process; process = process->next) {
+        const bool own = process->first && !process->vfork_parent;
+        size_bytes += own ? guest_memory_bytes(&process->first->guest) : 0;
+    }
+    if (size_bytes > m->memory_bytes) {
+        notice_failure(m, program, "uses more than the %" PRIu64 " MiB of the setting \"memory\"",
+                       m->memory_bytes >> 20);
+    }
+}
+
+static void check_files(struct machine *m, uint32_t program)
+{
+    if (m->disk->used_bytes > m->memory_bytes || m->disk->unsynced_bytes > m->memory_bytes) {
+        notice_failure(m, program,
+                       "has written more than the %" PRIu64
+                       " MiB of the setting \"memory\", which also limits its files",
+                       m->memory_bytes >> 20);
+    }
+}
+
+/* The thread has run for a while; `*since_ns` is its process's cpu time at the first look. */
+static void check_computing(struct thread *t, uint64_t *since_ns)
+{
+    const uint64_t cpu_ns = guest_cpu_ns(&t->guest);
+    *since_ns = smaller(*since_ns, cpu_ns);
+    check_memory(t->machine, t->process->program);
+    if (cpu_ns - *since_ns > COMPUTING_S_MAX * SIM_S) {
+        notice_failure(t->machine, t->process->program,
+                       "ran for %d s without waiting or any other system call, in thread %d (%s); "
+                       "no other thread runs during such a loop",
+                       COMPUTING_S_MAX, t->id, t->name);
+    }
+}
+
+/* ---- One step ------------------------------------------------------------------------------ */
+
+static void charge_call(struct thread *t)
+{
+    struct machine *m = t->machine;
+    const uint64_t nominal_ns = CALL_NS
+                                << smaller(m->busy_calls++ / BUSY_CALLS, BUSY_DOUBLINGS_MAX);
+    const uint64_t ns = nominal_ns * SIM_PPM / sim_cpu_speed_ppm(m->env);
+    m->shared.page->now_ns += ns;
+    t->cpu_ns += ns;
+    t->process->cpu_ns += ns;
+}
+
+/* Let a thread run until its next call, and handle that. */
+static void step(struct thread *t)
+{
+    struct machine *m = t->machine;
+    uint64_t since_ns = SIM_NEVER;
+    int signal = signal_deliver(t);
+    bool stopped = true;
+    m->shared.page->reads_left = CLOCK_READS;
+    while (t->wait == WAIT_NONE && !m->failed) {
+        siginfo_t fault;
+        if (stopped) {
+            guest_resume(&t->guest, signal);
+        }
+        const enum guest_stop stop = guest_wait(&t->guest, &fault);
+        stopped = stop != GUEST_TICK;
+        if (stop == GUEST_AT_CALL) {
+            charge_call(t);
+            call_begin(t);
+            return;
+        }
+        if (stop == GUEST_GONE) {
+            notice_failure(m, t->process->program,
+                           "was killed from outside of the simulation, perhaps for lack of memory");
+        } else if (stop == GUEST_FAULTED) {
+            const bool trapped = fault.si_signo == SIGSEGV && fault.si_code == SI_KERNEL;
+            signal = trapped && guest_emulate(&t->guest, m->shared.page)
+                         ? 0
+                         : signal_fault(t, fault.si_signo);
+        }
+        if (guest_ticks() != m->looked_at_tick && t->wait == WAIT_NONE) {
+            check_computing(t, &since_ns);
+        }
+    }
+}
+
+/* ---- Choosing ------------------------------------------------------------------------------ */
+
+/* Finish the calls that can be finished, and return the next deadline. */
+static uint64_t wake_threads(struct machine *m)
+{
+    uint64_t next_ns;
+    do {
+        next_ns = alarms_ring(m);
+        const bool changed = m->changed;
+        m->changed = false;
+        for (uint32_t i = 0; i < m->thread_count && !m->stops; i++) {
+            struct thread *t = m->threads[i];
+            if (t->wait == WAIT_NONE || t->wait == WAIT_ENDED || t == m->starved) {
+                continue;
+            }
+            if (time_is_up(t) ||
+                (changed && (t->wait == WAIT_CHANGE ||
+                             (t->wait == WAIT_FILE && file_events(t->file) & t->events)))) {
+                call_retry(t);
+            }
+            next_ns = smaller(next_ns, t->deadline_ns);
+        }
+        m->changed |= changed && m->stops;
+    } while (m->changed && !m->stops);
+    return next_ns;
+}
+
+static bool can_run(const struct machine *m, const struct thread *t)
+{
+    return t && t->wait == WAIT_NONE && t != m->starved;
+}
+
+static struct thread *choose(struct machine *m)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < m->thread_count; i++) {
+        count += can_run(m, m->threads[i]);
+    }
+    if (can_run(m, m->last) && (count == 1 || sim_random_u32(m->env) % SWITCH_ONE_IN != 0)) {
+        return m->last;
+    }
+    uint64_t skip = count > 1 ? sim_random_between(m->env, 0, count - 1) : 0;
+    for (uint32_t i = 0; i < m->thread_count; i++) {
+        if (can_run(m, m->threads[i]) && skip-- == 0) {
+            return m->threads[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns when the machine wants to run again. */
+static uint64_t run_slice(struct machine *m)
+{
+    const uint64_t end_ns = node_ns(m) + SLICE_NS;
+    while (!m->failed && !m->stops) {
+        const uint64_t next_ns = wake_threads(m);
+        processes_sweep(m);
+        struct thread *t = m->stops ? NULL : choose(m);
+        m->idle = !t && !m->stops;
+        if (m->idle) {
+            const bool rests = next_ns - now_ns(m) > SLICE_NS;
+            m->busy_calls = rests ? 0 : m->busy_calls;
+            m->busy_lines = rests ? 0 : m->busy_lines;
+            return next_ns;
+        }
+        if (!t || now_ns(m) >= end_ns) {
+            break;
+        }
+        const uint32_t program = t->process->program;
+        m->last = t;
+        step(t);
+        check_files(m, program);
+        if (guest_ticks() != m->looked_at_tick) {
+            check_memory(m, program);
+        }
+    }
+    return m->failed ? SIM_NEVER : now_ns(m);
+}
+
+void scheduler_run(struct machine *m)
+{
+    scheduler_set_clocks(m);
+    disk_write_back(m->disk);
+    guest_watch_begin();
+    const uint64_t next_ns = run_slice(m);
+    guest_watch_end();
+    if (next_ns == SIM_NEVER) {
+        sim_timer_cancel(m->env, m->timer);
+    } else {
+        sim_timer_set(m->env, m->timer, next_ns > node_ns(m) ? next_ns - node_ns(m) : 1);
+    }
+}

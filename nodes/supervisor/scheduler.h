@@ -1,0 +1,13 @@
+/* Which thread of a machine runs next, and for how long. */
+#ifndef NODES_SUPERVISOR_SCHEDULER_H
+#define NODES_SUPERVISOR_SCHEDULER_H
+
+#include "nodes/supervisor/calls/kernel.h"
+
+/* Bring the machine's clocks up to the node's. */
+void scheduler_set_clocks(struct machine *m);
+
+/* Run threads for one slice, and set the timer for the next. */
+void scheduler_run(struct machine *m);
+
+#endif

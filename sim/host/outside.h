@@ -1,0 +1,32 @@
+/* For node kinds that run real programs, and so keep state outside of the world: what they need to
+ * know of their host beyond sim/node.h. */
+#ifndef SIM_HOST_OUTSIDE_H
+#define SIM_HOST_OUTSIDE_H
+
+#include "sim/disk/disk.h"
+
+struct sim_outside_disk *sim_outside_disk(struct sim_env *env);
+
+/* The disk's knobs, as faults have changed them. */
+const struct sim_disk_knobs *sim_outside_disk_knobs(const struct sim_env *env);
+/* As sim_disk_sync(), for a sync that writes `size_bytes`. */
+void sim_outside_sync(struct sim_env *env, uint64_t token, uint64_t size_bytes);
+/* Count a write that failed because of a fault. */
+void sim_outside_disk_error(struct sim_env *env);
+
+uint32_t sim_cpu_speed_ppm(const struct sim_env *env);
+
+uint32_t sim_server_count(const struct sim_env *env); /* Nodes that are not clients. */
+const char *sim_node_name(const struct sim_env *env, uint32_t node);
+bool sim_node_speaks(const struct sim_env *env, uint32_t node, const struct sim_protocol *protocol);
+
+/* The node's streams carry the TCP connections of a real program. They then give up as late as
+ * Linux does, unless the link has its own `user_timeout`. All connections between two hosts share
+ * a stream, so it retransmits at least once a second, as a new connection would. */
+void sim_use_shared_streams(struct sim_env *env);
+
+/* As sim_send_as(), on a stream or as a datagram, whatever the link's `transport` is. */
+void sim_send_on(struct sim_env *env, bool stream, uint32_t to, const struct sim_protocol *protocol,
+                 uint32_t message, const void *data, uint32_t size_bytes);
+
+#endif
