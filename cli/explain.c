@@ -190,12 +190,6 @@ static int report(const struct explain_request *request, const struct scenario *
 static int explain_once(const struct explain_request *request, const struct scenario *scenario,
                         uint64_t seed, const struct reading_run *recorded, const char *check)
 {
-    if (request->inevitable && !sim_plan_takes_snapshots(&scenario->plan)) {
-        errors_in(
-            scenario->file, 0,
-            "--inevitable needs snapshots of the run, which processes do not allow; leave it out");
-        return EXIT_INPUT;
-    }
     struct runner runner = {0};
     struct explain *explain = explain_new(&scenario->plan);
     struct sim_world *world;

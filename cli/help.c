@@ -274,6 +274,15 @@ const struct command commands[] = {
             "unknown, 254 for bad arguments, and 255 if a file cannot be written."),
      LINES("maelstrom test -w broadcast --bin nodes/process/example/gossip.py --node-count 3 "
             "--time-limit 10 --nemesis partition"), command_maelstrom},
+    {own, "servers", "get PRODUCT [VERSION]|list [OPTION]...",
+     "Fetches real servers for nodes of the kind server, or lists those that are fetched.",
+     OPTIONS({NULL, "get", "fetch a release of etcd, zookeeper, redis or kafka, or of the product "
+            "that a product.json describes"},
+        {NULL, "list", "list the products, and their releases in the cache"}, JSON),
+     LINES("Without VERSION, get fetches Debian's release; of Kafka, 4.1. It uses Python and "
+            "apt-get, micromamba, go or mvn, needs no root, and starts no service.",
+        "The cache is $FALLACY_CACHE, or else $XDG_CACHE_HOME/fallacy, or else ~/.cache/fallacy."),
+     LINES("servers list"), command_servers},
     {learning, "list", "TOPIC [NAME] [OPTION]...",
      "Lists the scenarios, node kinds, faults, checks and measures.",
      OPTIONS({NULL, "scenarios [FOLDER]", "the scenarios below a folder (default: the catalogue)"},

@@ -118,8 +118,10 @@ static int list_scenarios(struct listing *listing, const char *folder)
     for (size_t i = 0; i < file_count; i++) {
         struct scenario scenario;
         const enum sim_status status = scenario_load(&scenario, files[i], NULL, 0);
+        const bool valid = status == SIM_OK || (status == SIM_EINVAL &&
+                                                scenario.error_count == scenario.untrusted_count);
         put_row(listing, files[i],
-                status != SIM_OK ? "(does not load: run it to see why)"
+                !valid           ? "(does not load: run it to see why)"
                 : scenario.title ? scenario.title
                                  : "");
         scenario_release(&scenario);

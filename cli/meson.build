@@ -53,6 +53,7 @@ cli_sources = files(
   'page/report_command.c',
   'replay.c',
   'run.c',
+  'servers.c',
   'shrink.c',
   'sweep/merge.c',
   'sweep/shard.c',

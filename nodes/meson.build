@@ -30,6 +30,7 @@ foreach folder : [
   'event_sourcing',
   'incidents',
   'process',
+  'server',
 ]
   subdir(folder)
 endforeach

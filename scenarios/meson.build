@@ -68,6 +68,9 @@ endif
 
 scenarios_native = files(
   'src/load/inputs/read_input.c',
+  'src/servers/cache.c',
+  'src/servers/description.c',
+  'src/servers/load_server.c',
   'src/text/sha256.c',
   'src/run/guard.c',
   'src/run/interrupt.c',

@@ -158,6 +158,7 @@ sim_sources = files(
   'world/limit.c',
   'world/node.c',
   'world/program.c',
+  'world/product.c',
   'world/world.c',
 )
 sim_lib = static_library('sim', sim_sources,

@@ -463,6 +463,8 @@ struct sim_node_kind {
      * votes of a quorum. If a plug-in leaves this NULL, they are its messages whose names contain
      * "_reply", "_result" or "_response". */
     const char *const *replies;
+    /* Of a kind that runs a real server (sim/plan/product.h); else NULL. */
+    const struct sim_product *product;
 };
 
 #endif

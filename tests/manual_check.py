@@ -26,9 +26,13 @@ ROOT = Path(__file__).resolve().parent.parent
 FOLDERS = ["sim", "nodes", "scenarios", "reports", "cli", "tests", "docs"]
 GAP = "..."
 PAGE = Path(os.environ.get("FALLACY_PAGE", ROOT / "build-page"))
+CACHE = Path(
+    os.environ.get("FALLACY_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "fallacy")
+)
 OPTIONAL = {
     "page": (PAGE / "page.html").exists(),
     "tshark": shutil.which("tshark") is not None,
+    **{product: (CACHE / "servers" / product / "default").exists() for product in ("etcd", "nats")},
 }
 NEVER = {"root", "slurm", "terminal"}
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)

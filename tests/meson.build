@@ -203,6 +203,11 @@ if not get_option('core_only')
     timeout: 120, env: tests_env)
   test('released', find_program('python3'), args: [files('released_check.py'), meson.project_build_root()],
     protocol: 'tap', suite: ['short', 'plain'], timeout: 600, priority: 1, env: tests_env)
+  servers = [files('servers/servers_check.py'), fallacy_exe]
+  test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 300,
+    suite: ['short', 'plain'], priority: 1, env: tests_env)
+  test('servers_long', find_program('python3'), args: servers + ['--long'], protocol: 'tap', timeout: 1200,
+    suite: 'long', priority: 2, env: tests_env)
   test('setup', find_program('python3'), args: files('setup_check.py'), protocol: 'tap', suite: 'short')
   test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
   test('measures', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],

@@ -1,5 +1,6 @@
 #include "cli/common/programs.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -8,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "nodes/server/product.h"
 #include "scenarios/src/text/sha256.h"
 
 /* False if the path names no regular file that can be read. */
@@ -98,10 +100,54 @@ static void visit_command(const char *at, programs_fn visit, void *context)
     }
 }
 
+/* A file, or the files directly in a folder. Their names do not depend on where they are. */
+static void visit_place(const char *what, const char *path, programs_fn visit, void *context)
+{
+    char digest[SHA256_TEXT_BYTES];
+    struct dirent **files = NULL;
+    if (digest_file(path, digest)) {
+        visit(context, what, digest);
+    }
+    const int count = scandir(path, &files, NULL, alphasort);
+    for (int i = 0; i < count; i++) {
+        char text[2 * PATH_MAX];
+        (void)snprintf(text, sizeof text, "%s/%s", path, files[i]->d_name);
+        if (digest_file(text, digest)) {
+            (void)snprintf(text, sizeof text, "%s of %s", files[i]->d_name, what);
+            visit(context, text, digest);
+        }
+        free(files[i]);
+    }
+    free(files);
+}
+
+static void visit_product(const struct server_product *p, programs_fn visit, void *context)
+{
+    const char *name = p->about.name[0] ? p->about.name : "the server";
+    char what[200];
+    if (p->binary) {
+        (void)snprintf(what, sizeof what, "the binary of %s", name);
+        visit_place(what, p->binary, visit, context);
+    } else if (p->release) {
+        (void)snprintf(what, sizeof what, "the release of %s %s", name, p->wanted);
+        visit(context, what, p->release_digest);
+    }
+    if (p->about.name[0]) {
+        (void)snprintf(what, sizeof what, "the product %s", name);
+        visit_place(what, p->folder, visit, context);
+    }
+    visit_place("the adapters' library", p->library, visit, context);
+    visit_command(p->description.command, visit, context);
+    visit_command(p->description.adapter, visit, context);
+}
+
 void programs_visit(const struct sim_plan *plan, programs_fn visit, void *context)
 {
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_plan_node *node = &plan->nodes[plan->groups[g].first_node];
+        if (server_product_of(node->kind)) {
+            visit_product(server_product_of(node->kind), visit, context);
+        }
         for (uint32_t i = 0; i < node->kind->setting_count; i++) {
             const uint64_t text = (uint64_t)node->settings[i].low;
             if (node->kind->settings[i].starts && text < plan->text_count) {

@@ -94,7 +94,8 @@ static bool add_scenario(struct playground *p, const char *path)
         done = page_embed_live(&p->html, entry, &scenario) || add_native(p, entry, &scenario);
         p->has_bad_steps |= !course_validate(&scenario);
         p->count++;
-    } else {
+    } else if (!p->prefix[0] ||
+               scenario.untrusted_count == 0) { /* The catalogue has real servers. */
         errors_note("left out %s: %s", path,
                     scenario.error_count > 0 ? scenario.errors[0].message : "out of memory");
     }

@@ -61,7 +61,9 @@ static void collect_note(void *context, uint64_t sequence, uint64_t time_ns, uin
                          const char *text)
 {
     struct explain *e = context;
-    if (e->violated || e->out_of_memory || !e->plan->nodes[node].kind->narrates) {
+    const bool told =
+        e->world ? sim_world_is_narrating(*e->world, node) : e->plan->nodes[node].kind->narrates;
+    if (e->violated || e->out_of_memory || !told) {
         return;
     }
     if (e->trigger[node] != EXPLAIN_NONE) {

@@ -8,6 +8,7 @@
 #include "scenarios/src/run/outcome.h"
 #include "scenarios/src/text/utf8.h"
 #include "sim/check/figure.h"
+#include "sim/plan/product.h"
 
 void result_json_u64(cJSON *object, const char *name, uint64_t value)
 {
@@ -88,6 +89,24 @@ static void add_name(void *array, const char *name)
     (void)cJSON_AddItemToArray(array, cJSON_CreateString(name));
 }
 
+/* Only for runs with real servers. */
+static void add_servers(cJSON *object, const struct sim_world *world)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    cJSON *servers = NULL;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_product *product = sim_plan_group_kind(plan, g)->product;
+        if (product) {
+            cJSON *row = cJSON_CreateObject();
+            servers = servers ? servers : cJSON_AddArrayToObject(object, "servers");
+            result_json_text(row, "group", plan->groups[g].name);
+            result_json_text(row, "product", product->name);
+            result_json_text(row, "version", product->version);
+            (void)cJSON_AddItemToArray(servers, row);
+        }
+    }
+}
+
 cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *world,
                        uint64_t wall_ns, bool met)
 {
@@ -105,6 +124,7 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     if (*sim_world_notes(world)) {
         (void)cJSON_AddStringToObject(object, "notes", sim_world_notes(world));
     }
+    add_servers(object, world);
     (void)cJSON_AddItemToObject(object, "checks", checks_json(world));
     (void)outcome_checks_off(sim_world_plan(world), add_name,
                              cJSON_AddArrayToObject(object, "checks_off"));

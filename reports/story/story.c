@@ -203,7 +203,7 @@ static void collect_line(void *context, uint64_t sequence, uint64_t time_ns, uin
     if (story->next && story->next->log) {
         (story->next->log)(story->next->context, sequence, time_ns, node, text);
     }
-    if (story->plan->nodes[node].kind->narrates) {
+    if (sim_world_is_narrating(*story->world, node)) {
         struct story_line line = {.time_ns = time_ns};
         SIM_APPEND(line.words, "%s: %s", story->plan->nodes[node].name, text);
         tell_reach(story, time_ns);

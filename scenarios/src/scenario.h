@@ -58,6 +58,7 @@ struct scenario {
     uint32_t over_seeds_count;
     struct scenario_error *errors;
     size_t error_count;
+    size_t untrusted_count; /* Of the errors, those that only ask for --trust. */
 };
 
 /* `sets` below are "PATH=VALUE" strings: each replaces (or adds) the value at a dotted path before

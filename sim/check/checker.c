@@ -3,6 +3,7 @@
 #include "sim/check/checker.h"
 #include "sim/check/ghost.h"
 #include "sim/load.h"
+#include "sim/plan/product.h"
 #include "sim/world/inspect.h"
 
 #include <stdarg.h>
@@ -134,6 +135,13 @@ static uint32_t asked_of(struct sim_checks *checks, uint32_t node)
     return function;
 }
 
+uint32_t sim_checker_ask_key(struct sim_checker *checker, uint32_t function, uint64_t key)
+{
+    checker->checks->world->asked_function = function;
+    checker->checks->world->asked_key = key;
+    return function;
+}
+
 /* Have a client ask a node, if one is idle. */
 static void ask(struct sim_checks *checks, uint32_t node, uint32_t function)
 {
@@ -158,6 +166,7 @@ bool sim_checkers_ask(struct sim_world *world)
             if (function < SIM_ASK_LATER) {
                 ask(checks, node, function);
             }
+            world->asked_key = 0;
         }
     }
     return any;

@@ -71,7 +71,8 @@ void sim_check_storm(struct sim_checks *checks)
     const struct sim_plan_group *group = &world->plan->groups[checks->number];
     uint64_t work = 0;
     uint64_t messages = 0;
-    if (!sim_check_watched(checks, SIM_CHECK_MESSAGE_STORM)) {
+    if (!sim_check_watched(checks, SIM_CHECK_MESSAGE_STORM) ||
+        world->nodes[group->first_node].kind->product) {
         return;
     }
     for (uint32_t i = 0; i < group->node_count; i++) {

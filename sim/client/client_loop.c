@@ -303,7 +303,12 @@ void sim_client_do(struct sim_world *world, uint32_t node, uint32_t server, uint
     operation.function = function;
     operation.value = unique_value(world, node, client->sequence);
     operation.expected = 0;
-    compose(world, client, &operation);
+    if (world->asked_key && world->asked_function == function) {
+        operation.key = world->asked_key;
+        operation.value = 0;
+    } else {
+        compose(world, client, &operation);
+    }
     client->server = server - world->plan->groups[workload->target_group].first_node;
     client->turn = client->server;
     begin(world, node, world->now_ns, &operation);

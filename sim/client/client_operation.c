@@ -209,8 +209,12 @@ static void try_again(struct sim_world *world, uint32_t node, uint64_t hint)
     const struct sim_workload *workload = sim_client_workload(world, client);
     const struct sim_history_row *row = &world->history[client->row];
     client->waiting = false;
-    const bool last = row->attempts >= workload->attempts;
-    if (!last || workload->attempts == 1) { /* Else it would always ask the same follower. */
+    /* A real server would apply a repeated write again. */
+    const bool once =
+        client->in_doubt && sim_client_kind(world, client)->product && !sim_row_reads(world, row);
+    const bool last = once || row->attempts >= workload->attempts;
+    if (!last || once ||
+        workload->attempts == 1) { /* Else it would always ask the same follower. */
         turn(world, node, hint);
     }
     if (last) {

@@ -1,5 +1,7 @@
 #include "sim/plan/checks.h"
 
+#include "sim/plan/product.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -425,17 +427,34 @@ static bool has_only_generated_load(const struct sim_plan *plan)
     return generated && plan->workload_count == 0;
 }
 
+/* A real server is checked for what its product promises. */
+static bool add_promised_checks(struct sim_plan *plan, uint32_t group)
+{
+    bool added = sim_plan_add_check(plan, group, SIM_CHECK_CRASH_FREE);
+    for (const char *const *name = kind_of(plan, group)->product->checks; *name; name++) {
+        const uint32_t check = find(plan, group, *name);
+        if (check != SIM_NOBODY && fits(plan, group, check)) {
+            added = added && sim_plan_add_check(plan, group, check);
+        }
+    }
+    return added;
+}
+
 bool sim_plan_add_all_checks(struct sim_plan *plan, bool settles)
 {
     settles = settles && !has_only_generated_load(plan);
     bool added = true;
-    for (uint32_t c = 0; c < SIM_CHECK_CONVERGENCE; c++) {
-        added = added && ((c == SIM_CHECK_LIVENESS && !settles) || sim_plan_add_checks(plan, c));
-    }
+    bool only_products = plan->group_count > 0;
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        for (uint32_t i = 0; i < kind_of(plan, g)->check_count; i++) {
+        const struct sim_node_kind *kind = kind_of(plan, g);
+        only_products = only_products && kind->product;
+        added = added && (!kind->product || add_promised_checks(plan, g));
+        for (uint32_t i = 0; !kind->product && i < kind->check_count; i++) {
             added = added && sim_plan_add_check(plan, g, SIM_CHECKS_OF_KIND + i);
         }
+    }
+    for (uint32_t c = 0; !only_products && c < SIM_CHECK_CONVERGENCE; c++) {
+        added = added && ((c == SIM_CHECK_LIVENESS && !settles) || sim_plan_add_checks(plan, c));
     }
     return added;
 }

@@ -17,7 +17,8 @@ void sim_workload_init_weights(struct sim_workload *workload, const struct sim_n
     const bool registers = sim_operation_type(kind, SIM_READ) != NULL;
     memset(workload->weight, 0, sizeof workload->weight);
     for (uint32_t i = 0; i < SIM_FUNCTIONS_MAX; i++) {
-        const bool usual = registers ? i == SIM_READ || i == SIM_WRITE : i != SIM_TXN;
+        const bool usual = registers ? i == SIM_READ || i == SIM_WRITE
+                                     : i != SIM_TXN && !(kind->product && i >= SIM_FUNCTION_OWN);
         workload->weight[i] = usual && sim_operation_type(kind, i);
     }
     memset(workload->txn_weight, 0, sizeof workload->txn_weight);

@@ -66,6 +66,11 @@ void sim_world_guard(struct sim_world *world)
 {
     const uint64_t count = world->trace.count;
     const uint64_t max = world->plan->max_events;
+    if (world->given_up) {
+        world->stall.over = true;
+        sim_world_cut_short(world);
+        return;
+    }
     sim_checks_guard(world);
     if (max > 0 && count > max) {
         world->too_many_events = true;

@@ -9,13 +9,15 @@ const char *sim_limit_name(enum sim_limit limit)
     static const char *const names[] = {[SIM_LIMIT_NONE] = "",
                                         [SIM_LIMIT_EVENTS] = "max_events",
                                         [SIM_LIMIT_MEMORY] = "memory",
-                                        [SIM_LIMIT_STALL] = "stalled"};
+                                        [SIM_LIMIT_STALL] = "stalled",
+                                        [SIM_LIMIT_PROGRAM] = "program"};
     return names[limit];
 }
 
 enum sim_limit sim_world_limit(const struct sim_world *world)
 {
     return world->out_of_memory     ? SIM_LIMIT_MEMORY
+           : world->given_up        ? SIM_LIMIT_PROGRAM
            : world->stall.over      ? SIM_LIMIT_STALL
            : world->too_many_events ? SIM_LIMIT_EVENTS
                                     : SIM_LIMIT_NONE;
@@ -79,6 +81,9 @@ void sim_world_stop_text(const struct sim_world *world, char text[SIM_DETAIL_MAX
     case SIM_LIMIT_STALL:
         sim_append(text, SIM_DETAIL_MAX,
                    "a loop has no delay (no setting raises this limit), so %s", world->stall.words);
+        break;
+    case SIM_LIMIT_PROGRAM:
+        sim_append(text, SIM_DETAIL_MAX, "%s", world->stall.words);
         break;
     case SIM_LIMIT_NONE:
         break;

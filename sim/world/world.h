@@ -56,10 +56,18 @@ const char *sim_world_stalled(const struct sim_world *world);
 void sim_world_cut_short(struct sim_world *world);
 bool sim_world_was_cut_short(const struct sim_world *world);
 
-enum sim_limit { SIM_LIMIT_NONE, SIM_LIMIT_EVENTS, SIM_LIMIT_MEMORY, SIM_LIMIT_STALL };
+enum sim_limit {
+    SIM_LIMIT_NONE,
+    SIM_LIMIT_EVENTS,
+    SIM_LIMIT_MEMORY,
+    SIM_LIMIT_STALL,
+    SIM_LIMIT_PROGRAM
+};
 /* The limit that the run has reached. */
 enum sim_limit sim_world_limit(const struct sim_world *world);
-/* "max_events" and "memory", the keys that raise them; "stalled"; "" for none. */
+/* For a sink's `log`: does this line of the node belong in a story? */
+bool sim_world_is_narrating(const struct sim_world *world, uint32_t node);
+/* "max_events" and "memory", the keys that raise them; "stalled"; "program"; "" for none. */
 const char *sim_limit_name(enum sim_limit limit);
 /* How far a run got that was cut short, why it stopped, and how to raise its limit. */
 void sim_world_stop_text(const struct sim_world *world, char text[SIM_DETAIL_MAX]);

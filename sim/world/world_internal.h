@@ -255,6 +255,10 @@ struct sim_world {
     bool failed;
     bool too_many_events;
     bool cut_short;            /* A limit, or a node's failure that no check reports. */
+    bool given_up;             /* By sim_give_up(); stall.words say why. */
+    bool narrating;            /* In sim_narrate(). */
+    uint32_t asked_function;   /* The latest sim_checker_ask_key(); */
+    uint64_t asked_key;        /* 0: none. */
     char cut_short_by[240];    /* ", because n2 failed: ..." */
     struct sim_node_set named; /* The nodes whose names checks took for a message, */
     uint64_t named_at;         /* while the trace had this many records. */

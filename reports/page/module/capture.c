@@ -6,6 +6,7 @@
 #include "reports/story/story.h"
 
 #define WRITES_MAX 300000  /* Of load generators, whose batches take few events. */
+#define LINES_MAX 20000    /* Of real servers' logs. */
 #define PARTITIONS_MAX 256 /* The leaders of further partitions are not drawn. */
 
 struct page_leader {
@@ -203,6 +204,21 @@ static void collect_loss(void *context, uint32_t node, uint64_t acked_ns, uint32
     page_trace_append(&c->trace, "losses", note);
 }
 
+#ifndef __wasm__ /* The page cannot run servers. */
+/* Beyond LINES_MAX, only the lines that the story shows are kept. */
+static void collect_line(void *context, uint64_t sequence, uint64_t time_ns, uint32_t node,
+                         const char *text)
+{
+    struct page_capture *c = context;
+    if (sim_world_plan(c->world)->nodes[node].kind->product &&
+        (c->line_count++ < LINES_MAX || sim_world_is_narrating(c->world, node))) {
+        cJSON *note = note_of(time_ns, node);
+        cJSON_AddStringToObject(note, "text", text);
+        page_trace_append(&c->trace, "lines", note);
+    }
+}
+#endif
+
 bool page_capture_init(struct page_capture *c, const struct sim_world *world)
 {
     const struct sim_plan *plan = sim_world_plan(world);
@@ -215,6 +231,9 @@ bool page_capture_init(struct page_capture *c, const struct sim_world *world)
         .world = world,
         .node_count = plan->node_count,
         .sample_stride = 1};
+#ifndef __wasm__
+    c->sink.log = collect_line;
+#endif
     c->trace.head = cJSON_CreateObject();
     c->cuts = calloc((size_t)c->node_count * c->node_count, sizeof *c->cuts);
     c->leaders = calloc(c->node_count, sizeof *c->leaders);

@@ -24,6 +24,7 @@ struct page_capture {
     bool *cuts;                  /* node_count x node_count, as last noted. */
     struct page_leader *leaders; /* By node. */
     uint32_t node_count;
+    uint32_t line_count;
     /* One for each `sample_stride` events; the stride doubles when the array is full. */
     struct page_sample samples[PAGE_SAMPLES_MAX];
     uint32_t sample_count;

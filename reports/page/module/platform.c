@@ -98,6 +98,10 @@ char *load_read_input(const char *path, size_t *size_bytes, const char **why, ch
     return NULL;
 }
 
+void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node)
+{
+}
+
 const struct plugin *plugin_find(const char *file)
 {
     return NULL;

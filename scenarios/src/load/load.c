@@ -2,6 +2,7 @@
  * to each other. */
 #include "scenarios/src/load/load.h"
 #include "scenarios/src/text/decode.h"
+#include "sim/plan/product.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -304,6 +305,13 @@ void load_warning(struct load *l, const char *subject, const char *message)
 
 void scenario_print_notes(const struct scenario *scenario, void *stream)
 {
+    for (uint32_t g = 0; g < scenario->plan.group_count; g++) {
+        const struct sim_product *product = sim_plan_group_kind(&scenario->plan, g)->product;
+        if (product && product->name[0]) {
+            fprintf(stream, "Real servers in group %s: %s %s\n", scenario->plan.groups[g].name,
+                    product->name, product->version[0] ? product->version : "(your own build)");
+        }
+    }
     if (scenario->warnings) {
         fputs(scenario->warnings, stream);
     }

@@ -260,6 +260,11 @@ void load_plugins(struct load *l, const struct json_at *root); /* Before the nod
 /* May a scenario start this code, a file or a command? If not, an error at `at` that names it. */
 bool load_trusted(struct load *l, const struct json_at *at, const char *code);
 
+/* ---- ../servers/load_server.c ------------------------------------------------------------ */
+
+/* Replace the kind `server` by the kind of the group's product. */
+void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node);
+
 /* ---- load_nodes.c, load_clients.c -------------------------------------------------------- */
 
 void load_nodes(struct load *l, const struct json_at *root);

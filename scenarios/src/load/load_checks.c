@@ -3,6 +3,7 @@
 #include "scenarios/src/run/outcome.h"
 #include "scenarios/src/values/bound.h"
 #include "sim/plan/checks.h"
+#include "sim/plan/product.h"
 
 #include <stdio.h>
 
@@ -223,6 +224,19 @@ static void check_answer(struct load *l, const struct json_at *root)
     }
 }
 
+/* Real servers need longer. */
+static uint64_t default_settle_ns(const struct sim_plan *plan)
+{
+    uint64_t settle_ns = SETTLE_NS;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_node_kind *kind = sim_plan_group_kind(plan, g);
+        if (kind && kind->product && kind->product->settle_ns > settle_ns) {
+            settle_ns = kind->product->settle_ns;
+        }
+    }
+    return settle_ns;
+}
+
 void load_checks(struct load *l, const struct json_at *root)
 {
     const struct json_at checks = json_member(root, "checks");
@@ -244,7 +258,7 @@ void load_checks(struct load *l, const struct json_at *root)
     if (settle.json) {
         load_quantity(l, &settle, UNITS_DURATION, &l->plan->settle_ns);
     } else if (settles) {
-        l->plan->settle_ns = SETTLE_NS;
+        l->plan->settle_ns = default_settle_ns(l->plan);
     }
     if (settle.json && l->plan->settle_ns == 0 && settles) {
         load_error(l, &settle, "the check %s needs a \"settle\" time of more than 0s",

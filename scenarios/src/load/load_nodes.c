@@ -427,6 +427,9 @@ static void load_template(struct load *l, const struct json_at *at, struct sim_p
                        setting->summary);
         }
     }
+    if (node->kind && node->kind->product) {
+        load_server(l, at, node);
+    }
     const struct json_at bugs = json_member(at, "bugs");
     if (bugs.json && node->kind) {
         load_bugs(l, &bugs, node->kind, &node->bugs);

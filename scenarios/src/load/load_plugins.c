@@ -11,6 +11,7 @@ bool load_trusted(struct load *l, const struct json_at *at, const char *code)
 {
     if (!scenario_trusted) {
         load_error(l, at, "this would start %.160s; if you trust this scenario, add --trust", code);
+        l->scenario->untrusted_count++;
     }
     return scenario_trusted;
 }

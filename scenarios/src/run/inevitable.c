@@ -50,17 +50,51 @@ uint64_t inevitable_until_ns(const struct inevitable_request *request)
     return sim_add_sat(request->violated_ns, request->margin_ns);
 }
 
+/* Run from the start to `at_ns` with the original random streams. */
+static void go_to(struct search *s, uint64_t at_ns)
+{
+    s->failed |= runner_go(s->runner, s->world, at_ns) != RUNNER_UNTIL;
+}
+
+static void go_back_to_start(struct search *s)
+{
+    s->failed |= runner_begin(s->runner, s->request->plan, s->request->seed, NULL, &s->world) !=
+                 RUNNER_UNTIL;
+}
+
+static void mark(struct search *s, struct sim_snapshot *snapshot)
+{
+    s->failed = s->failed || (sim_plan_takes_snapshots(s->request->plan) &&
+                              sim_snapshot_take(snapshot, s->runner->arena) != SIM_OK);
+}
+
+/* Return to the mark of `at_ns`. A world with real programs runs again from the start. */
+static void go_back(struct search *s, struct sim_snapshot *snapshot, uint64_t at_ns)
+{
+    if (sim_plan_takes_snapshots(s->request->plan)) {
+        sim_snapshot_restore(snapshot, s->runner->arena);
+        return;
+    }
+    const char *hunted = s->runner->hunted;
+    s->runner->hunted = NULL;
+    go_back_to_start(s);
+    if (!s->failed) {
+        go_to(s, at_ns);
+    }
+    s->runner->hunted = hunted;
+}
+
 /* Run the futures from the present point, and restore the world. */
 static void measure(struct search *s, struct inevitable_point *point)
 {
-    if (sim_snapshot_take(&s->here, s->runner->arena) != SIM_OK) {
-        s->failed = true;
+    mark(s, &s->here);
+    if (s->failed) {
         return;
     }
     const uint64_t until_ns = inevitable_until_ns(s->request);
     const char *hunted = s->runner->hunted;
     s->runner->hunted = s->request->check;
-    for (uint32_t salt = 1; salt <= s->request->branches; salt++) {
+    for (uint32_t salt = 1; salt <= s->request->branches && !s->failed; salt++) {
         if (progress_is_due()) {
             progress_show("time %" PRIu32 " of at least %" PRIu32 ", reseeded run %" PRIu32
                           " of %" PRIu32,
@@ -76,23 +110,11 @@ static void measure(struct search *s, struct inevitable_point *point)
             point->branches++;
             point->violated += runner_has_caught(s->runner, s->world);
         }
-        sim_snapshot_restore(&s->here, s->runner->arena);
+        go_back(s, &s->here, point->at_ns);
     }
     s->runner->hunted = hunted;
     s->measured++;
     s->failed |= point->branches == 0;
-}
-
-/* Run from the start to `at_ns` with the original random streams. */
-static void go_to(struct search *s, uint64_t at_ns)
-{
-    s->failed |= runner_go(s->runner, s->world, at_ns) != RUNNER_UNTIL;
-}
-
-static void go_back_to_start(struct search *s)
-{
-    s->failed |= runner_begin(s->runner, s->request->plan, s->request->seed, NULL, &s->world) !=
-                 RUNNER_UNTIL;
 }
 
 /* The points: the start, then 1, 2 and 5 times powers of ten before the violation, then right
@@ -149,9 +171,9 @@ static void narrow(struct search *s, uint32_t certain)
     uint64_t certain_steps = s->failed ? 0 : sim_world_steps(s->world);
     go_back_to_start(s);
     go_to(s, found->open_ns);
-    s->failed = s->failed || sim_snapshot_take(&s->open, s->runner->arena) != SIM_OK;
+    mark(s, &s->open);
     for (int i = 0; i < HALVINGS_MAX && !s->failed; i++) {
-        sim_snapshot_restore(&s->open, s->runner->arena);
+        go_back(s, &s->open, found->open_ns);
         const uint64_t open_steps = sim_world_steps(s->world);
         struct inevitable_point middle = {.at_ns = found->open_ns +
                                                    (found->certain_ns - found->open_ns) / 2};
@@ -173,7 +195,7 @@ static void narrow(struct search *s, uint32_t certain)
             certain_steps = steps;
         } else {
             found->open_ns = middle.at_ns;
-            s->failed |= sim_snapshot_take(&s->open, s->runner->arena) != SIM_OK;
+            mark(s, &s->open);
         }
     }
 }

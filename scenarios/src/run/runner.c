@@ -159,7 +159,7 @@ enum runner_end runner_go(struct runner *runner, struct sim_world *world, uint64
 {
     const enum sim_stop stop = guard_run(run, runner, world, until_ns);
     const enum sim_limit limit = sim_world_limit(world);
-    if (limit == SIM_LIMIT_MEMORY || limit == SIM_LIMIT_STALL) {
+    if (limit == SIM_LIMIT_MEMORY || limit == SIM_LIMIT_STALL || limit == SIM_LIMIT_PROGRAM) {
         return end_at_limit(runner, world);
     }
     if (stop != SIM_STOP_TIME || runner_has_caught(runner, world)) {

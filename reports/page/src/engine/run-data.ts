@@ -204,6 +204,7 @@ export function toPackedRun(trace: Trace): PackedRun {
     clocks: clockChanges(trace),
     cuts: head.cuts ?? [],
     cost: head.cost ?? [],
+    lines: head.lines,
   };
   run.story = (head.story ?? storyOfEvents(run)).map((line) => ({
     ...line,

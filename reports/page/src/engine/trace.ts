@@ -94,6 +94,7 @@ export interface Head {
   losses?: { timeNs: number; node: number; count: number }[];
   excerpt?: RunData['excerpt'];
   cost?: RunData['cost'];
+  lines?: RunData['lines'];
   logSamples?: { timeNs: number; logs: Log[] }[];
   inevitable?: RawInevitable;
 }

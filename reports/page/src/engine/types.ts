@@ -127,6 +127,8 @@ export interface RunData {
   cuts: { timeNs: number; node: number; peers: number[] }[];
   /** The cost of all transport up to each time. */
   cost: { timeNs: number; nanoDollars: number }[];
+  /** The logs of real servers. */
+  lines?: { timeNs: number; node: number; text: string }[];
 }
 
 export interface NodeInfo {

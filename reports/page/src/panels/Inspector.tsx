@@ -69,6 +69,20 @@ function State({ run, moment, width }: Props) {
         </ul>
       )}
       <Facts run={run} moment={moment} />
+      {run.lines && (
+        <ShortList
+          label="Log lines"
+          items={run.lines.filter((line) => line.timeNs <= moment.timeNs).reverse()}
+          countMax={8}
+        >
+          {({ timeNs, node, text }) => (
+            <div class="line">
+              <time>{instant(timeNs)}</time>
+              {run.nodes[node].name}: {text}
+            </div>
+          )}
+        </ShortList>
+      )}
       {(!run.excerpt || contains(run.excerpt, moment.timeNs)) && (
         <ShortList label="Messages in flight" items={[...moment.inFlight].reverse()} countMax={4}>
           {(message) => (

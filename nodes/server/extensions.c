@@ -1,0 +1,47 @@
+/* The list of extensions, and the one that all message logs share. */
+#include "nodes/server/extension.h"
+
+/* A poll cannot serve as a final read, because it continues where its client was. */
+static const struct sim_operation_type log_operations[] = {
+    {"read_log", "Reads a whole log.", .key = {"key"}, .result = "values", .reads = true,
+     .list = true, .object = SIM_OBJECT_COUNT},
+};
+
+static cJSON *log_request(const struct sim_operation *operation)
+{
+    cJSON *body = cJSON_CreateObject();
+    (void)cJSON_AddStringToObject(body, "type", "read_log");
+    (void)cJSON_AddNumberToObject(body, "key", (double)operation->key);
+    return body;
+}
+
+static enum body_verdict log_answer(const struct sim_operation *operation, const cJSON *body,
+                                    struct body_answer *answer)
+{
+    const cJSON *values = cJSON_GetObjectItemCaseSensitive(body, "values");
+    const cJSON *value;
+    cJSON_ArrayForEach(value, values)
+    {
+        body_add_word(answer, value);
+    }
+    return cJSON_IsArray(values) ? BODY_ANSWERED : BODY_STRANGE;
+}
+
+static const struct server_extension log_extension = {
+    .name = "log",
+    .operations = log_operations,
+    .operation_count = 1,
+    .request = log_request,
+    .answer = log_answer,
+};
+
+static const struct server_extension *const extensions[] = {&log_extension, NULL};
+
+const struct server_extension *server_extension_find(const char *name)
+{
+    const struct server_extension *const *extension = extensions;
+    while (*extension && strcmp((*extension)->name, name) != 0) {
+        extension++;
+    }
+    return *extension;
+}

@@ -1,0 +1,87 @@
+/* A server's log lines: they go to the node's log, and the description's rules give them a meaning.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "nodes/server/server.h"
+
+/* A dying server writes many lines, and the first fatal one names the cause. */
+#define BURST_NS (100 * SIM_MS)
+#define FATAL_RECENT_NS (10 * SIM_S)
+
+static void note_fatal(struct server *server, const struct sim_env *env, const char *line)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    if (!server->fatal_line[0] || now_ns - server->fatal_ns > BURST_NS) {
+        (void)snprintf(server->fatal_line, sizeof server->fatal_line, "%s", line);
+        server->fatal_ns = now_ns;
+    }
+}
+
+const char *server_telling_line(const struct server *server, const struct sim_env *env)
+{
+    const bool recent = sim_monotonic_ns(env) - server->fatal_ns <= FATAL_RECENT_NS;
+    return server->fatal_line[0] && recent ? server->fatal_line : server->last_line;
+}
+
+/* `term` is the text of the pattern's first group, or NULL. */
+static void apply(struct server *server, struct sim_env *env, const struct server_rule *rule,
+                  const char *term)
+{
+    if (rule->term && term) { /* Before the role, so that a new leader has its term. */
+        const int base = strncmp(term, "0x", 2) == 0 ? 16 : 10;
+        sim_publish(env, SERVER_FACT_TERM, strtoll(term, NULL, base));
+    }
+    if (rule->role >= 0) {
+        sim_publish(env, SERVER_FACT_ROLE, rule->role);
+    }
+    if (rule->controller >= 0) {
+        sim_publish(env, SERVER_FACT_CONTROLLER, rule->controller);
+    }
+    if (rule->started) {
+        server_note_started(server, env);
+    }
+}
+
+void server_log_line(struct server *server, struct sim_env *env, const char *line)
+{
+    const struct server_product *product = server->product;
+    const struct server_description *description = &product->description;
+    regmatch_t groups[2];
+    const bool prefixed = description->log_prefix[0] &&
+                          regexec(&product->log_prefix, line, 1, groups, 0) == 0 &&
+                          groups[0].rm_so == 0;
+    const char *words = line + (prefixed ? groups[0].rm_eo : 0);
+    uint32_t matched = 0;
+    bool shown = false;
+    for (uint32_t i = 0; i < description->rule_count; i++) {
+        if (regexec(&product->patterns[i], line, 0, NULL, 0) == 0) {
+            matched |= UINT32_C(1) << i;
+            shown = shown || description->rules[i].show;
+        }
+    }
+    if (shown) {
+        sim_narrate(env, words);
+    } else {
+        sim_log(env, "%s", line);
+    }
+    if (words[0] && words[0] != ' ' && words[0] != '\t') { /* Stack traces are indented. */
+        (void)snprintf(server->last_line, sizeof server->last_line, "%s", words);
+    }
+    for (uint32_t i = 0; i < description->rule_count; i++) {
+        const struct server_rule *rule = &description->rules[i];
+        char term[24] = "";
+        if (!(matched >> i & 1)) {
+            continue;
+        }
+        if (rule->term && regexec(&product->patterns[i], line, 2, groups, 0) == 0 &&
+            groups[1].rm_so >= 0) {
+            (void)snprintf(term, sizeof term, "%.*s", (int)(groups[1].rm_eo - groups[1].rm_so),
+                           line + groups[1].rm_so);
+        }
+        if (rule->fatal) {
+            note_fatal(server, env, words);
+        }
+        apply(server, env, rule, term[0] ? term : NULL);
+    }
+}

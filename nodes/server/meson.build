@@ -1,0 +1,13 @@
+if not get_option('core_only') # Nothing but Linux on the machine itself has processes.
+  nodes_kinds += ['server']
+  nodes_sources += files(
+    'adapter.c',
+    'extensions.c',
+    'log_lines.c',
+    'lost_writes.c',
+    'placeholders.c',
+    'product.c',
+    'server.c',
+    'starts_again.c',
+  )
+endif

@@ -1,0 +1,97 @@
+/* A product: a real server with its description (product.json), its adapter and one release.
+ *
+ * The loader of scenarios builds a product, and gives its nodes a copy of the kind `server` with
+ * the product's objects, operations and checks. A product lives until the program ends. */
+#ifndef NODES_SERVER_PRODUCT_H
+#define NODES_SERVER_PRODUCT_H
+
+#include <cjson/cJSON.h>
+#include <regex.h>
+
+#include "sim/plan/product.h"
+
+#define SERVER_RULES_MAX 32
+#define SERVER_CHECKS_MAX 32
+
+/* The settings of the kind. */
+enum server_setting {
+    SERVER_PRODUCT,
+    SERVER_VERSION,
+    SERVER_BINARY,
+    SERVER_ARGUMENTS,
+    SERVER_CONFIGURATION,
+    SERVER_COMMAND,
+    SERVER_ADAPTER,
+    SERVER_ADAPTER_ARGUMENTS,
+    SERVER_CPUS,
+    SERVER_MEMORY,
+    SERVER_OPEN_FOLDERS,
+    SERVER_SETTING_COUNT
+};
+
+/* The meaning of the log lines that match a pattern. */
+struct server_rule {
+    const char *match; /* A POSIX extended regular expression. */
+    int role;          /* The value of the fact "role"; -1: no change. */
+    int controller;    /* 0 or 1; -1: no change. */
+    bool term;         /* The first group of the pattern is the term. */
+    bool started;      /* The server has recovered its data and works. */
+    bool fatal;        /* The line may explain an exit. */
+    bool show;         /* The story shows the line. */
+};
+
+/* The contents of a product.json; docs/servers.md describes its keys. Absent texts are "". */
+struct server_description {
+    cJSON *tree; /* Owns all texts. */
+    const char *name;
+    const char *summary;
+    const char *binary;
+    const char *command;
+    const char *adapter;
+    const char *peer;
+    const char *peer_separator;
+    const char *joins;
+    const char *log_prefix;
+    const char *extension;
+    const cJSON *files;       /* An object of texts; may be NULL, like the next two. */
+    const cJSON *environment; /* An object of texts. */
+    const cJSON *sources;     /* An array, for products/get.py. */
+    uint32_t port;            /* 0: any. */
+    uint32_t objects;         /* A bit for each enum sim_object. */
+    uint64_t settle_ns;
+    const char *checks[SERVER_CHECKS_MAX + 1];
+    struct server_rule rules[SERVER_RULES_MAX];
+    uint32_t rule_count;
+};
+
+struct server_product {
+    struct sim_product about; /* First, so that the kind's pointer leads to the whole. */
+    struct sim_node_kind kind;
+    struct sim_check_kind checks[SERVER_CHECKS_MAX];
+    const struct server_extension *extension; /* NULL: none. */
+    struct server_description description;
+    regex_t patterns[SERVER_RULES_MAX];
+    regex_t log_prefix;
+    /* Real paths. */
+    char *folder;    /* Of the description; without one, of the scenario. */
+    char *library;   /* The adapters' shared module. */
+    char *release;   /* In the cache; NULL if there is none. */
+    char *binary;    /* The user's own build; NULL if there is none. */
+    char wanted[64]; /* The version in the scenario, or "default". */
+    char version[64];
+    char release_digest[65];
+};
+
+extern const struct sim_node_kind server_kind;
+
+/* NULL for other kinds, and for server_kind itself. */
+const struct server_product *server_product_of(const struct sim_node_kind *kind);
+
+/* Complete a product from its description. False, with a sentence in `problem`, if the description
+ * has a wrong pattern, extension or check. */
+bool server_product_finish(struct server_product *product, char *problem, size_t size_bytes);
+
+/* The first placeholder in `text` that does not exist, from its "{" on; NULL if all do. */
+const char *server_unknown_placeholder(const char *text);
+
+#endif

@@ -1,0 +1,352 @@
+/* A real server as a node: the server and its adapter run on the node's machine. docs/servers.md
+ * tells how to use it. */
+#include "nodes/server/server.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/base/verdict.h"
+#include "sim/world/program.h"
+
+#define LISTEN_NS (30 * SIM_S) /* The server must listen by then, and the adapter must answer. */
+#define ENVIRONMENT_MAX 64
+#define TERMINATE 15 /* SIGTERM; <signal.h> declares functions that nodes must not use. */
+
+#define TEXT .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1
+static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
+    [SERVER_PRODUCT] = {"product", TEXT, .starts = true,
+                        .summary = "etcd, zookeeper, redis, kafka, or the path of a product.json"},
+    [SERVER_VERSION] = {"version", TEXT,
+                        .summary = "the release, as fetched by `fallacy servers get`; by default "
+                                   "Debian's, and 4.1 of Kafka"},
+    [SERVER_BINARY] = {"binary", TEXT, .starts = true,
+                       .summary = "the path of your own build, in place of a release: a program, "
+                                  "or a folder of jars"},
+    [SERVER_ARGUMENTS] = {"arguments", TEXT,
+                          .summary = "more arguments for the server, or for its JVM"},
+    [SERVER_CONFIGURATION] = {"configuration", TEXT,
+                              .summary = "more lines for the server's configuration file"},
+    [SERVER_COMMAND] = {"command", TEXT, .starts = true,
+                        .summary = "the command that starts the server, in place of the product's"},
+    [SERVER_ADAPTER] = {"adapter", TEXT, .starts = true,
+                        .summary =
+                            "the command that starts the adapter, in place of the product's"},
+    [SERVER_ADAPTER_ARGUMENTS] = {"adapter_arguments", TEXT,
+                                  .summary = "more arguments for the adapter, such as acks=1"},
+    [SERVER_CPUS] = {"cpus", SIM_SETTING_COUNT, .standard = {1, 1}, .minimum = 1, .maximum = 64,
+                     .summary = "the number of cpus that the server sees"},
+    [SERVER_MEMORY] = {"memory", SIM_SETTING_SIZE, .standard = {INT64_C(2) << 30, INT64_C(2) << 30},
+                       .minimum = INT64_C(16) << 20, .maximum = INT64_C(1) << 40,
+                       .summary = "the limit for the memory of a node's programs, and again for "
+                                  "their files"},
+    [SERVER_OPEN_FOLDERS] = {"open_folders", TEXT,
+                             .summary = "real folders that the server may write to, separated by "
+                                        "colons"},
+};
+
+static const char *const roles[] = {"starting", "follower", "candidate", "leader", NULL};
+static const struct sim_fact facts[] = {
+    [SERVER_FACT_ROLE] = {"role", roles},
+    [SERVER_FACT_TERM] = {"term", NULL},
+    [SERVER_FACT_CONTROLLER] = {"controller", (const char *const[]){"no", "yes", NULL}},
+};
+
+uint32_t server_place(const struct sim_env *env)
+{
+    return sim_self(env) - sim_group_member(env, 0);
+}
+
+void server_give_up(struct server *server, struct sim_env *env, const char *format, ...)
+{
+    char why[SIM_DETAIL_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(why, sizeof why, format, arguments);
+    va_end(arguments);
+    sim_give_up(env, why);
+    server->over = true;
+}
+
+/* ---- Starting ------------------------------------------------------------------------------- */
+
+static void install(struct server *server, const struct sim_env *env)
+{
+    const struct server_product *product = server->product;
+    const char *const mounts[][2] = {{SERVER_PRODUCT_PATH, product->folder},
+                                     {SERVER_LIBRARY_PATH, product->library},
+                                     {SERVER_RELEASE_PATH, product->release},
+                                     {SERVER_BINARY_PATH, product->binary}};
+    for (size_t i = 0; i < sizeof mounts / sizeof *mounts; i++) {
+        if (mounts[i][1]) {
+            machine_mount(server->machine, mounts[i][0], mounts[i][1]);
+        }
+    }
+    const cJSON *file;
+    cJSON_ArrayForEach(file, product->description.files)
+    {
+        char *path = server_expand(server, env, file->string);
+        char *text = server_expand(server, env, file->valuestring);
+        machine_install(server->machine, path, text);
+        free(path);
+        free(text);
+    }
+}
+
+/* Nothing comes from the user's environment. The description's `variables` replace these. */
+static uint32_t start_program(struct server *server, const struct sim_env *env, const char *command,
+                              const cJSON *variables)
+{
+    static const char *const fixed[][2] = {
+        {"PATH", "/usr/local/bin:/usr/bin:/bin"},
+        {"HOME", SERVER_DATA_PATH},
+        {"TZ", "UTC0"},
+        {"PYTHONPATH", SERVER_LIBRARY_PATH},
+    };
+    char *environment[ENVIRONMENT_MAX + 1] = {NULL};
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof fixed / sizeof *fixed; i++) {
+        if (!cJSON_GetObjectItemCaseSensitive(variables, fixed[i][0])) {
+            count += asprintf(&environment[count], "%s=%s", fixed[i][0], fixed[i][1]) >= 0;
+        }
+    }
+    const cJSON *variable;
+    cJSON_ArrayForEach(variable, variables)
+    {
+        char *value = server_expand(server, env, variable->valuestring);
+        count += count < ENVIRONMENT_MAX &&
+                 asprintf(&environment[count], "%s=%s", variable->string, value) >= 0;
+        free(value);
+    }
+    environment[count] = NULL;
+    char *line = server_expand(server, env, command);
+    const uint32_t program =
+        machine_start(server->machine, line, SERVER_DATA_PATH, (const char *const *)environment);
+    free(line);
+    for (size_t i = 0; i < count; i++) {
+        free(environment[i]);
+    }
+    return program;
+}
+
+static const char *given_or(const struct sim_env *env, uint32_t setting, const char *otherwise)
+{
+    return sim_setting(env, setting) >= 0 ? sim_setting_text(env, setting) : otherwise;
+}
+
+static void boot(struct server *server, struct sim_env *env)
+{
+    server->product = server_product_of(sim_own_kind(env));
+    if (!server->product) {
+        server_give_up(server, env, "is a real server, which a compiled plan cannot start");
+        return;
+    }
+    const struct server_description *description = &server->product->description;
+    const struct machine_options options = {
+        .cpus = (uint32_t)sim_setting(env, SERVER_CPUS),
+        .memory_bytes = (uint64_t)sim_setting(env, SERVER_MEMORY),
+        .open_folders = given_or(env, SERVER_OPEN_FOLDERS, NULL),
+    };
+    sim_observe(env, SIM_NOBODY,
+                &(struct server_observation){SERVER_BOOTED, .again = sim_boots(env) > 1});
+    server->machine = machine_boot(env, &options);
+    install(server, env);
+    server->program = start_program(
+        server, env, given_or(env, SERVER_COMMAND, description->command), description->environment);
+    const char *adapter = given_or(env, SERVER_ADAPTER, description->adapter);
+    server->adapter = adapter[0] ? start_program(server, env, adapter, NULL) : SIM_NOBODY;
+    if (adapter[0]) {
+        server_greet_adapter(server, env);
+    }
+    server->timer = sim_timers(env, 1);
+    if (sim_boots(env) == 1) { /* After a restart, the check starts_again judges the server. */
+        sim_timer_set(env, server->timer, LISTEN_NS);
+    }
+    machine_run(server->machine);
+}
+
+void server_note_started(struct server *server, struct sim_env *env)
+{
+    if (!server->started) {
+        server->started = true;
+        sim_observe(env, SIM_NOBODY, &(struct server_observation){SERVER_STARTED});
+    }
+}
+
+static void note_listening(struct server *server, struct sim_env *env, uint32_t port)
+{
+    const struct server_description *description = &server->product->description;
+    if (description->port != 0 && description->port != port) {
+        return;
+    }
+    server->listens = true;
+    for (uint32_t i = 0; i < description->rule_count; i++) {
+        if (description->rules[i].started) {
+            return;
+        }
+    }
+    server_note_started(server, env);
+}
+
+/* ---- Ending --------------------------------------------------------------------------------- */
+
+static const char *colon_before(const char *line)
+{
+    return line[0] ? ": " : "";
+}
+
+static void check_start(struct server *server, struct sim_env *env)
+{
+    char port[32] = "any port";
+    if (server->product->description.port) {
+        (void)snprintf(port, sizeof port, "port %u", server->product->description.port);
+    }
+    if (!server->listens) {
+        server_give_up(server, env, "has a server that did not listen on %s within 30 s%s%s", port,
+                       server->last_line[0] ? "; its last line: " : "", server->last_line);
+    } else if (server->adapter != SIM_NOBODY && !server->adapter_is_ready) {
+        server_give_up(server, env,
+                       "has an adapter that did not answer the message \"init\" within 30 s");
+    }
+}
+
+static void server_ended(struct server *server, struct sim_env *env, const char *how)
+{
+    const char *line = server->terminating ? "" : server_telling_line(server, env);
+    const bool excused = server->terminating || machine_disk_failed(server->machine);
+    char text[sizeof server->crash];
+    (void)snprintf(text, sizeof text, "the server %s%s%s", how, colon_before(line), line);
+    server->over = true;
+    if (!excused && !server->started && sim_boots(env) == 1 && !server->listens) {
+        server_give_up(server, env, "has a server that %s before it listened%s%s", how,
+                       colon_before(line), line);
+        return;
+    }
+    sim_narrate(env, text);
+    if (!excused && (server->started || sim_boots(env) == 1)) {
+        memcpy(server->crash, text, sizeof text);
+        return;
+    }
+    if (!excused) {
+        sim_observe(env, SIM_NOBODY,
+                    &(struct server_observation){SERVER_START_FAILED, .text = text});
+    }
+    sim_exit(env);
+}
+
+/* ---- Events --------------------------------------------------------------------------------- */
+
+static void take_adapter_notice(struct server *server, struct sim_env *env,
+                                const struct machine_notice *notice)
+{
+    if (notice->kind == MACHINE_OUTPUT) {
+        server_adapter_line(server, env, notice->text);
+    } else if (notice->kind == MACHINE_LOG) {
+        sim_log(env, "adapter: %s", notice->text);
+        (void)snprintf(server->adapter_line, sizeof server->adapter_line, "%s", notice->text);
+    } else if (notice->kind == MACHINE_ENDED) {
+        server_give_up(server, env, "has an adapter that %s%s%s", notice->text,
+                       colon_before(server->adapter_line), server->adapter_line);
+    }
+}
+
+static void take_notice(struct server *server, struct sim_env *env,
+                        const struct machine_notice *notice)
+{
+    const bool of_adapter = server->adapter != SIM_NOBODY && notice->program == server->adapter;
+    if (notice->kind == MACHINE_REFUSED) {
+        sim_note(env, "A system call failed, because it is not simulated: %s", notice->text);
+    } else if (notice->kind == MACHINE_FAILED) {
+        server_give_up(server, env, "has %s that %s", of_adapter ? "an adapter" : "a server",
+                       notice->text);
+    } else if (of_adapter) {
+        take_adapter_notice(server, env, notice);
+    } else if (notice->kind == MACHINE_LISTENS) {
+        note_listening(server, env, (uint32_t)notice->status);
+    } else if (notice->kind == MACHINE_ENDED) {
+        server_ended(server, env, notice->text);
+    } else {
+        server_log_line(server, env, notice->text);
+    }
+}
+
+static void server_event(void *state, struct sim_env *env, const struct sim_event *event)
+{
+    struct server *server = state;
+    if (server->over) {
+        return;
+    }
+    if (event->kind == SIM_EVENT_BOOT) {
+        boot(server, env);
+    } else if (event->kind == SIM_EVENT_OPERATION) {
+        server_ask(server, env, event->operation);
+        machine_run(server->machine);
+    } else if (event->kind == SIM_EVENT_COMMAND) {
+        server->terminating = true;
+        machine_signal(server->machine, server->program, TERMINATE);
+        machine_run(server->machine);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == server->timer) {
+        check_start(server, env);
+    } else if (machine_event(server->machine, event) && event->kind == SIM_EVENT_RESUME &&
+               sim_boots(env) == 1) {
+        sim_timer_set(env, server->timer, LISTEN_NS); /* A pause does not count. */
+    }
+    struct machine_notice notice;
+    while (!server->over && machine_next(server->machine, &notice)) {
+        take_notice(server, env, &notice);
+    }
+    if (server->crash[0]) {
+        sim_fail(env, "%s", server->crash);
+    }
+}
+
+static void server_stopped(void *state)
+{
+    struct server *server = state;
+    machine_stop(server->machine);
+    server->machine = NULL;
+}
+
+/* ---- The kind ------------------------------------------------------------------------------- */
+
+static const struct sim_check_kind checks[] = {
+    {.name = "no_lost_writes",
+     .summary = "After healing, a read of each key finds every acknowledged write, or a later one.",
+     .state_bytes = SERVER_KEPT_BYTES,
+     .observed = server_kept_observed,
+     .ended = server_kept_ended,
+     .asks = server_kept_asks,
+     .finish = server_kept_finish,
+     .figures = &server_lost_figure,
+     .figure_count = 1},
+    {.name = "starts_again",
+     .summary = "After a restart, a server recovers its data and works again.",
+     .observed = server_starts_observed,
+     .asks = server_starts_asks,
+     .finish = server_starts_finish},
+};
+
+static const struct sim_product no_product = {"", "", (const char *const[]){NULL}, 0};
+
+const struct sim_node_kind server_kind = {
+    .name = "server",
+    .summary = "An unmodified server, such as etcd, ZooKeeper, Redis or Kafka, in virtual time.",
+    .state_bytes = sizeof(struct server),
+    .event = server_event,
+    .stopped = server_stopped,
+    .settings = settings,
+    .setting_count = SERVER_SETTING_COUNT,
+    .facts = facts,
+    .fact_count = sizeof facts / sizeof *facts,
+    .commands = (const char *const[]){"terminate", NULL},
+    .command_summaries = (const char *const[]){"Sends SIGTERM, so that the server stops in order."},
+    .streams = true,
+    .hears_closing = true,
+    .protocols = (const struct sim_protocol *const[]){&machine_protocol, NULL},
+    .replies = (const char *const[]){NULL},
+    .objects = UINT32_C(1) << SIM_OBJECT_REGISTER | UINT32_C(1) << SIM_OBJECT_LIST |
+               UINT32_C(1) << SIM_OBJECT_LOG,
+    .checks = checks,
+    .check_count = sizeof checks / sizeof *checks,
+    .product = &no_product,
+};

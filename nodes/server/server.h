@@ -1,0 +1,72 @@
+/* Internals of the kind `server`. */
+#ifndef NODES_SERVER_SERVER_H
+#define NODES_SERVER_SERVER_H
+
+#include "nodes/server/extension.h"
+#include "nodes/server/product.h"
+#include "nodes/supervisor/machine.h"
+
+/* Where programs see things, wherever they really are. */
+#define SERVER_DATA_PATH "/data"
+#define SERVER_RELEASE_PATH "/opt/release"
+#define SERVER_BINARY_PATH "/opt/server"
+#define SERVER_PRODUCT_PATH "/opt/product"
+#define SERVER_LIBRARY_PATH "/opt/fallacy"
+
+enum server_fact { SERVER_FACT_ROLE, SERVER_FACT_TERM, SERVER_FACT_CONTROLLER };
+
+#define SERVER_LINE_BYTES 300
+
+struct server {
+    const struct server_product *product;
+    struct machine *machine;
+    uint32_t program;
+    uint32_t adapter; /* A program's number; SIM_NOBODY: there is none. */
+    uint32_t timer;
+    struct server_request *requests; /* The latest of each client. */
+    uint64_t last_id;                /* Of the messages to the adapter. */
+    bool listens;
+    bool started;
+    bool adapter_is_ready;
+    bool terminating;
+    bool over; /* The node exits after this event. */
+    char fatal_line[SERVER_LINE_BYTES];
+    uint64_t fatal_ns;
+    char last_line[SERVER_LINE_BYTES];
+    char adapter_line[SERVER_LINE_BYTES]; /* The last one of its standard error. */
+    char crash[2 * SERVER_LINE_BYTES];    /* How the server crashed; "" if it has not. */
+};
+
+/* server.c */
+uint32_t server_place(const struct sim_env *env); /* In its group, from 0. */
+void server_note_started(struct server *server, struct sim_env *env);
+void server_give_up(struct server *server, struct sim_env *env, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* placeholders.c: the text with this node's values, to be freed. */
+char *server_expand(const struct server *server, const struct sim_env *env, const char *text);
+
+/* log_lines.c */
+void server_log_line(struct server *server, struct sim_env *env, const char *line);
+/* The line that best explains an exit at this time; may be "". */
+const char *server_telling_line(const struct server *server, const struct sim_env *env);
+
+/* adapter.c */
+void server_greet_adapter(struct server *server, struct sim_env *env);
+void server_ask(struct server *server, struct sim_env *env, const struct sim_operation *operation);
+void server_adapter_line(struct server *server, struct sim_env *env, const char *line);
+
+/* lost_writes.c and starts_again.c */
+#define SERVER_KEPT_BYTES 64
+extern const struct sim_figure server_lost_figure;
+void server_kept_observed(void *state, struct sim_checker *checker, uint32_t node,
+                          const void *observation);
+void server_kept_ended(void *state, struct sim_checker *checker, const struct sim_history_row *row);
+uint32_t server_kept_asks(void *state, struct sim_checker *checker, uint32_t node);
+void server_kept_finish(void *state, struct sim_checker *checker);
+void server_starts_observed(void *state, struct sim_checker *checker, uint32_t node,
+                            const void *observation);
+uint32_t server_starts_asks(void *state, struct sim_checker *checker, uint32_t node);
+void server_starts_finish(void *state, struct sim_checker *checker);
+
+#endif

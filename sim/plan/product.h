@@ -1,0 +1,31 @@
+/* For node kinds that run a real server: what the simulator must know about the product.
+ *
+ * A real server does not recognise a repeated request, so its clients never retry a write that is
+ * in doubt. Its packets are opaque, so message_storm does not judge it. */
+#ifndef SIM_PLAN_PRODUCT_H
+#define SIM_PLAN_PRODUCT_H
+
+#include "sim/node.h"
+
+struct sim_product {
+    const char *name;          /* "etcd"; "" if the scenario gives only a command. */
+    const char *version;       /* "3.4.23"; "" for the user's own build. */
+    const char *const *checks; /* Its default checks besides crash_free; NULL-terminated. */
+    uint64_t settle_ns;        /* The time that it needs to recover. */
+};
+
+/* The kind of this node, and how often the node has booted, this time included. */
+const struct sim_node_kind *sim_own_kind(const struct sim_env *env);
+uint32_t sim_boots(const struct sim_env *env);
+
+/* Like sim_log(), for a line that stories and explanations show. */
+void sim_narrate(struct sim_env *env, const char *line);
+
+/* End the run after this event without a finding, because the node's program cannot be run. `why`
+ * is the rest of a sentence that begins with the node's name. */
+void sim_give_up(struct sim_env *env, const char *why);
+
+/* In `asks` of a check: give the operation this key. Returns `function`. */
+uint32_t sim_checker_ask_key(struct sim_checker *checker, uint32_t function, uint64_t key);
+
+#endif

@@ -1,0 +1,38 @@
+/* The effects of nodes that run a real server. */
+#include "sim/plan/product.h"
+
+#include "sim/base/text.h"
+#include "sim/world/world_internal.h"
+
+const struct sim_node_kind *sim_own_kind(const struct sim_env *env)
+{
+    return env->kind;
+}
+
+uint32_t sim_boots(const struct sim_env *env)
+{
+    return env->incarnation;
+}
+
+void sim_narrate(struct sim_env *env, const char *line)
+{
+    env->world->narrating = true;
+    sim_log(env, "%s", line);
+    env->world->narrating = false;
+}
+
+bool sim_world_is_narrating(const struct sim_world *world, uint32_t node)
+{
+    return world->narrating || world->nodes[node].kind->narrates;
+}
+
+void sim_give_up(struct sim_env *env, const char *why)
+{
+    struct sim_world *world = env->world;
+    if (!world->given_up) {
+        world->stall.words[0] = '\0';
+        SIM_APPEND(world->stall.words, "%s %s", env->plan->name, why);
+        world->given_up = true;
+        world->guard_after = 0;
+    }
+}

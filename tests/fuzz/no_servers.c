@@ -1,0 +1,6 @@
+/* The loader's targets have no kind `server`. */
+#include "scenarios/src/load/load.h"
+
+void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node)
+{
+}

@@ -1,0 +1,310 @@
+"""Tests the kind `server` and `fallacy servers`: servers_check.py PROGRAM [--long] [NAME]... Prints TAP.
+
+A test is skipped if its release is not in the cache; tests/servers/fetch puts it there.
+"""
+
+import json
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import traceback
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PROGRAM = Path(sys.argv[1]).resolve()
+TOY = str(ROOT / "tests/servers/toy")
+POWER_CUT = [{"at": "2s", "crash": "n", "for": "500ms"}]
+
+
+class Skip(Exception):
+    pass
+
+
+def fallacy(*words, code=0, **environment):
+    done = subprocess.run([PROGRAM, *map(str, words)], capture_output=True, text=True, timeout=900,
+                          env={**os.environ, **environment}, check=False)
+    output = done.stdout if "--json" in words else done.stdout + done.stderr
+    if "real servers cannot run here" in done.stderr:
+        raise Skip(done.stderr.strip())
+    assert done.returncode == code, f"{words}: exit code {done.returncode}\n{done.stdout[:3000]}{done.stderr}"
+    return json.loads(output) if "--json" in words else output
+
+
+def need(product):
+    releases = fallacy("servers", "list", "--json")["releases"]
+    if not any(each["product"] == product and each["default"] for each in releases):
+        raise Skip(f"{product} is not in the cache")
+
+
+def scenario(config, **keys):
+    Path("s.json").write_text(json.dumps({
+        "title": "A test", "why": "A test.", "duration": "3s",
+        "nodes": [{"kind": "server", "name": "n", "config": config}],
+        **({"clients": [{"count": 3, "rate": "30/s", "timeout": "200ms"}]} if "product" in config else {}),
+        **keys}))
+    return "s.json"
+
+
+def toy(defects="", **keys):
+    return scenario({"product": TOY, "arguments": defects}, **keys)
+
+
+def run(file, *words, code=0):
+    result = fallacy("run", file, "--trust", "--json", *words, code=code)
+    result["verdicts"] = {check["name"]: check["verdict"] for check in result["checks"]}
+    result["details"] = {check["name"]: check["detail"] for check in result["checks"]}
+    return result
+
+
+def refused(config, *parts, **keys):
+    output = fallacy("run", scenario(config, **keys), "--trust", code=2)
+    assert all(part in output for part in parts) and "violated" not in output, output
+
+
+def log_lines(recording):
+    with sqlite3.connect(recording) as database:
+        return [row[0] for row in database.execute("SELECT line FROM log")]
+
+
+# ---- The checks, on a server with known defects
+
+
+def test_a_correct_server_survives_a_power_cut():
+    result = run(toy(faults=POWER_CUT), "--check-determinism")
+    assert result["verdicts"] == dict.fromkeys(
+        ["crash_free", "liveness", "linearizable", "no_lost_writes", "starts_again"], "holds"), result
+    assert result["metrics"]["acked_lost"] == 0 and result["deterministic"]
+
+
+def test_starts_again_is_vacuous_without_a_restart():
+    assert run(toy())["verdicts"]["starts_again"] == "vacuous"
+
+
+def test_final_reads_find_lost_writes():
+    clients = [{"count": 3, "rate": "30/s", "stop": "1.9s", "keys": 20, "operations": {"write": 1}}]
+    result = run(toy("does_not_sync", faults=POWER_CUT, clients=clients, checks=["no_lost_writes"]), code=1)
+    assert result["verdicts"] == {"no_lost_writes": "violated"}
+    assert result["metrics"]["acked_lost"] > 20
+
+
+def test_lost_writes_are_unmeasured_without_final_reads():
+    assert run(toy(checks=["linearizable"]))["metrics"]["acked_lost"] is None
+
+
+def test_a_crash_is_reported_with_its_first_fatal_line():
+    detail = run(toy("crashes"), code=1)["details"]["crash_free"]
+    assert detail.endswith("exited with code 2: panic: index out of range"), detail
+
+
+def test_an_exit_after_a_disk_error_is_no_crash():
+    faults = [{"at": "1s", "disk": {"of": "n", "sync_error": "100%"}, "for": "1s"}]
+    result = run(toy(faults=faults))
+    assert result["verdicts"]["crash_free"] == result["verdicts"]["starts_again"] == "holds", result
+
+
+def test_a_server_that_fails_at_a_restart_does_not_start_again():
+    result = run(toy("fails_at_restart", faults=POWER_CUT), code=1)
+    assert result["details"]["starts_again"].endswith("panic: cannot read the log"), result
+    assert result["verdicts"]["crash_free"] == "holds"
+
+
+def test_a_server_that_hangs_at_a_restart_does_not_start_again():
+    result = run(toy("hangs_at_restart", faults=POWER_CUT, checks=["starts_again"], clients=[]), code=1)
+    assert "still does not work" in result["details"]["starts_again"], result
+
+
+def test_terminate_is_no_crash():
+    faults = [{"at": "1s", "command": {"of": "leader", "name": "terminate"}}, {"at": "2s", "restart": "n"}]
+    verdicts = run(toy(faults=faults))["verdicts"]
+    assert verdicts["crash_free"] == verdicts["starts_again"] == "holds", verdicts
+
+
+def test_a_write_in_doubt_is_not_repeated():
+    result = run(toy("drops_answers"), "--out", "r.db", "--level", "trace")
+    writes = [line for line in log_lines("r.db") if line.startswith("write ")]
+    assert result["metrics"]["operations_info"] > 3 and len(writes) == len(set(writes)) > 20
+
+
+# ---- Commands
+
+
+def test_a_failure_is_shrunk_explained_and_confirmed():
+    faults = [{"at": "500ms", "pause": "n", "for": "100ms"}, *POWER_CUT]
+    file = toy("fails_at_restart", faults=faults, checks=["starts_again"], clients=[], settle="1s")
+    fallacy("run", file, "--trust", "--out", "r.db", code=1)
+    assert "panic: cannot read the log" in fallacy("explain", "r.db", "--trust")
+    points = fallacy("explain", "r.db", "--trust", "--inevitable", "--branches", 2, "--json")["inevitable"]
+    assert points["points"][0]["violated"] == 2, points
+    fallacy("shrink", file, "--trust", "--out", "small.json")
+    assert len(json.loads(Path("small.json").read_text())["faults"]) <= 2
+    assert "pause" not in Path("small.json").read_text()
+    assert "Fixed" in fallacy("confirm", "r.db", "--trust", "--futures", 10,
+                              "--set", 'nodes[0].config.arguments=""')
+
+
+def test_replay_names_a_changed_adapter():
+    shutil.copytree(TOY, "mine")
+    fallacy("run", scenario({"product": "mine/product.json"}), "--trust", "--out", "r.db")
+    assert "changed" not in fallacy("replay", "r.db", "--trust")
+    with open("mine/toy_adapter.py", "a") as file:
+        file.write("# Changed.\n")
+    done = subprocess.run([PROGRAM, "replay", "r.db", "--trust"], capture_output=True, text=True, check=False)
+    assert "toy_adapter.py of the product toy has changed" in done.stderr, done
+
+
+# ---- Bad input
+
+
+def test_a_server_needs_trust():
+    for config in ({"product": "etcd"}, {"command": "true"}):
+        assert "--trust" in fallacy("run", scenario(config), code=2)
+
+
+def test_a_missing_release_names_the_remedy():
+    file = scenario({"product": "etcd", "version": "3.4.16"})
+    output = fallacy("run", file, "--trust", code=2, FALLACY_CACHE=os.getcwd())
+    assert "run `fallacy servers get etcd 3.4.16`" in output and os.listdir() == [file]
+
+
+def test_wrong_settings_are_refused_before_the_run():
+    refused({}, 'needs the setting "product" or "command"')
+    refused({"product": "etc"}, 'there is no product "etc"')
+    refused({"product": "etcd", "binary": "nowhere"}, "nowhere does not exist")
+    refused({"product": "etcd", "version": "../redis"}, "expected a version")
+    refused({"product": "etcd", "arguments": "{adress}"}, "no placeholder {adress}")
+    refused({"product": "etcd", "configuration": "a=1"}, '"configuration" has no effect')
+    refused({"command": "/usr/bin/nowhere --fast"}, "/usr/bin/nowhere, which is not installed")
+
+
+def test_a_wrong_description_is_refused():
+    for keys, part in [('"prot": 1', 'product.json:1:42: there is no key "prot"; did you mean "port"?'),
+                       ('"log": [{"match": "("}]', 'the pattern "(" is invalid'),
+                       ('"checks": ["fast"]', 'there is no check "fast"'),
+                       ('"files": {"a": ""}', "must begin with /")]:
+        Path("product.json").write_text('{"name": "a", "command": "true", ' + keys + "}")
+        refused({"product": "product.json"}, part, clients=[])
+
+
+def test_a_server_that_cannot_work_is_no_finding():
+    refused({"command": "nowhere"}, "exited with code 127 before it listened", "not found")
+    refused({"command": "echo wrong flag; exit 3"}, "exited with code 3 before it listened: wrong flag")
+    refused({"command": "sleep 100"}, "did not listen on any port within 30 s")
+    refused({"product": TOY, "adapter": "echo hello; sleep 100"}, "wrote an invalid message: hello")
+    refused({"product": TOY, "adapter": "false"}, "has an adapter that exited with code 1")
+    refused({"product": TOY}, "does not support the operation cas", clients=[{"operations": {"cas": 1}}])
+
+
+# ---- fallacy servers
+
+
+def test_get_names_what_is_missing():
+    os.mkdir("bin")
+    os.symlink(os.path.realpath(sys.executable), "bin/python3")
+    alone = {"FALLACY_CACHE": os.getcwd(), "PATH": os.path.abspath("bin")}
+    assert "mvn, which is not installed" in fallacy("servers", "get", "kafka", code=2, **alone)
+    assert "no source has the version 9" in fallacy("servers", "get", "etcd", "9", code=2, **alone)
+    assert "expected a version" in fallacy("servers", "get", "etcd", "..", code=2, **alone)
+    assert fallacy("servers", "list", "--json", **alone)["releases"] == []
+
+
+def test_two_gets_at_once_fetch_once():
+    os.mkdir("bin")
+    Path("bin/mvn").write_text(f"#!/bin/sh\necho called >>'{os.getcwd()}/calls'\nsleep 0.3\n"
+                               "mkdir release/jars && echo jar >release/jars/a.jar\n")
+    os.chmod("bin/mvn", 0o755)
+    mock = {"FALLACY_CACHE": os.getcwd(), "PATH": os.path.abspath("bin") + ":" + os.environ["PATH"]}
+    both = [subprocess.Popen([PROGRAM, "servers", "get", "kafka"], env={**os.environ, **mock},
+                             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for _ in range(2)]
+    assert [each.wait() for each in both] == [0, 0] and Path("calls").read_text() == "called\n"
+    [release] = fallacy("servers", "list", "--json", **mock)["releases"]
+    assert (release["version"], release["default"]) == ("4.1.1", True)
+
+
+# ---- Real products
+
+
+def catalogue(product, name, *words):
+    need(product)
+    return run(ROOT / f"scenarios/servers/{name}.json", *words)
+
+
+def test_etcd_elects_a_new_leader_and_replays():
+    need("etcd")
+    output = fallacy("run", ROOT / "scenarios/servers/etcd_leader_cut_off.json", "--trust", "--out", "r.db")
+    assert re.search(r"Real servers in group n: etcd 3\.\d+", output), output
+    assert len(set(re.findall(r"(n\d): .*became leader at term", output))) >= 2, output
+    release = fallacy("servers", "get", "etcd", "--json")["folder"]
+    shutil.copytree(release, "another cache/servers/etcd/default")
+    fallacy("replay", "r.db", "--trust", FALLACY_CACHE=os.path.abspath("another cache"), LANG="de_DE.UTF-8")
+
+
+def test_etcd_local_reads_are_not_linearizable():
+    need("etcd")
+    config = {"product": "etcd", "adapter_arguments": "reads=serializable"}
+    result = run(scenario(
+        config, duration="8s", nodes=[{"kind": "server", "name": "n", "count": 3, "config": config}],
+        clients=[{"count": 6, "rate": "30/s", "start": "2s", "prefer": "random", "timeout": "200ms"}],
+        faults=[{"at": "3s", "partition": ["n1", ["n2", "n3"]], "for": "4s"}]), code=1)
+    assert result["verdicts"]["linearizable"] == "violated"
+    assert result["verdicts"]["no_lost_writes"] == "holds"
+
+
+def test_etcd_transactions_are_strictly_serializable():
+    need("etcd")
+    clients = [{"count": 5, "rate": "50/s", "operations": {"txn": 1}}]
+    expect = {"strict_serializable": "holds", "no_lost_writes": "holds"}
+    run(scenario({"product": "etcd"}, clients=clients, faults=POWER_CUT, checks=[], expect=expect))
+
+
+def long_etcd_swarm():
+    need("etcd")
+    fallacy("sweep", ROOT / "scenarios/servers/swarm_etcd.json", "--trust", "--seeds", "1..6", "--jobs", 1)
+
+
+def long_redis_loses_writes_unless_it_syncs():
+    assert catalogue("redis", "redis_power_cut", "--check-determinism")["metrics"]["acked_lost"] > 0
+    catalogue("redis", "redis_power_cut", "--set", 'nodes[0].config.configuration="appendfsync always"',
+              "--set", "expect.no_lost_writes=holds")
+
+
+def long_zookeeper_elects_a_new_leader():
+    assert catalogue("zookeeper", "zookeeper_leader_killed")["metrics"]["leader_changes"] >= 2
+
+
+def long_zookeeper_swarm():
+    assert catalogue("zookeeper", "swarm_zookeeper")["metrics"]["operations_ok"] > 200
+
+
+def long_kafka_elects_a_new_leader():
+    assert catalogue("kafka", "kafka_leader_killed")["metrics"]["leader_changes"] >= 2
+
+
+def long_nats_is_a_product_of_its_own():
+    need("nats")
+    assert run(ROOT / "docs/examples/nats/leader_killed.json")["metrics"]["operations_ok"] > 100
+
+
+def main():
+    prefix = "long_" if "--long" in sys.argv else "test_"
+    wanted = [word for word in sys.argv[2:] if word != "--long"] or [""]
+    tests = [(name, test) for name, test in globals().items()
+             if name.startswith(prefix) and any(word in name for word in wanted)]
+    print(f"1..{len(tests)}")
+    for number, (name, test) in enumerate(tests, 1):
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            try:
+                test()
+                print(f"ok {number} - {name}", flush=True)
+            except Skip as why:
+                print(f"ok {number} - {name} # SKIP {why}", flush=True)
+            except Exception:
+                print(f"not ok {number} - {name}", flush=True)
+                traceback.print_exc()
+
+
+main()

@@ -1,0 +1,37 @@
+"""Registers in a file. A request is "NUMBER KEY" or "NUMBER KEY VALUE"; the arguments name defects."""
+
+import os
+import socket
+import sys
+import time
+
+
+def panic(why: str) -> None:
+    print(f"panic: {why}\n\tat first\npanic: while panicking\nthe last line", file=sys.stderr)
+    sys.exit(2)
+
+
+defects = sys.argv[1:]
+restarted = os.path.exists("writes")
+listener = socket.create_server(("127.0.0.1", 7000))
+if restarted and "fails_at_restart" in defects:
+    panic("cannot read the log")
+if restarted and "hangs_at_restart" in defects:
+    time.sleep(1000)
+file = os.open("writes", os.O_RDWR | os.O_CREAT | os.O_APPEND)
+os.fsync(os.open(".", os.O_RDONLY))
+registers = dict(line.split() for line in os.read(file, 1 << 20).splitlines())
+print(f"leads in term {1 + restarted}", flush=True)
+connection = listener.accept()[0]
+for line in connection.makefile("rb"):
+    number, key, *value = line.split()
+    if "crashes" in defects and int(number) == 20:
+        panic("index out of range")
+    if value:
+        print("write", value[0].decode(), flush=True)
+        registers[key] = value[0]
+        os.write(file, b"%s %s\n" % (key, value[0]))
+        if "does_not_sync" not in defects:
+            os.fsync(file)
+    if not (value and "drops_answers" in defects and int(number) % 5 == 0):
+        connection.sendall(b"%s %s\n" % (number, registers.get(key, b"0")))
