@@ -9,17 +9,72 @@
 
 struct host {
     struct sim_env *env;
+    struct machine *machine; /* NULL with the preloaded library, for which the rest is. */
     struct process *child;
     uint32_t wake;
     bool failed; /* The child has, and no notice has said so yet. */
 };
 
+/* ---- Under the supervisor ------------------------------------------------------------------- */
+
+/* Remove sources of nondeterminism. */
+static const char *const fixed[] = {"PYTHONHASHSEED=0", "PYTHONDONTWRITEBYTECODE=1", "TZ=UTC"};
+/* Shells change these between two equal commands. */
+static const char *const dropped[] = {"_=", "OLDPWD=", "SHLVL="};
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+
+static bool is_among(const char *variable, const char *const *variables, size_t count)
+{
+    bool found = false;
+    for (size_t i = 0; i < count; i++) {
+        found |= strncmp(variable, variables[i], strcspn(variables[i], "=") + 1) == 0;
+    }
+    return found;
+}
+
+/* The user's environment with these changes; free() the array. NULL if there is no memory. */
+static const char **environment_of_program(void)
+{
+    size_t count = 0;
+    while (environ[count]) {
+        count++;
+    }
+    const char **variables = (const char **)calloc(count + COUNT(fixed) + 1, sizeof *variables);
+    size_t used = 0;
+    for (size_t i = 0; variables && i < count; i++) {
+        if (!is_among(environ[i], fixed, COUNT(fixed)) &&
+            !is_among(environ[i], dropped, COUNT(dropped))) {
+            variables[used++] = environ[i];
+        }
+    }
+    for (size_t i = 0; variables && i < COUNT(fixed); i++) {
+        variables[used++] = fixed[i];
+    }
+    return variables;
+}
+
+static bool supervise(struct host *host, const char *command, const struct machine_options *options)
+{
+    char folder[PATH_MAX];
+    const char **environment = environment_of_program();
+    if (environment) {
+        host->machine = machine_boot(host->env, options);
+        (void)machine_start(host->machine, command, getcwd(folder, sizeof folder) ? folder : "/",
+                            environment);
+    }
+    free((void *)environment);
+    return host->machine != NULL;
+}
+
 /* ---- With the preloaded library ------------------------------------------------------------- */
 
-static bool preload(struct host *host, const char *command)
+static bool preload(struct host *host, const char *command, const char *reason)
 {
     const uint64_t seed = (uint64_t)sim_random_u32(host->env) << 32;
     host->child = process_start(command, seed | sim_random_u32(host->env));
+    sim_note(host->env,
+             "Programs ran without the supervisor, so their files and sockets were real: %s",
+             reason);
     return host->child != NULL;
 }
 
@@ -64,8 +119,9 @@ struct host *host_start(struct sim_env *env, const char *command,
         return NULL;
     }
     *host = (struct host){.env = env, .wake = wake};
-    (void)options;
-    if (!preload(host, command)) {
+    const char *reason =
+        getenv("FALLACY_PRELOAD") ? "FALLACY_PRELOAD is set." : machine_unavailable();
+    if (reason ? !preload(host, command, reason) : !supervise(host, command, options)) {
         free(host);
         return NULL;
     }
@@ -75,6 +131,7 @@ struct host *host_start(struct sim_env *env, const char *command,
 void host_stop(struct host *host)
 {
     if (host) {
+        machine_stop(host->machine);
         process_stop(host->child);
         free(host);
     }
@@ -86,12 +143,20 @@ void host_input(struct host *host, const char *line, size_t size_bytes)
     assert(input);
     memcpy(input, line, size_bytes);
     input[size_bytes] = '\n';
-    run_child(host, input, size_bytes + 1);
+    if (host->machine) {
+        machine_input(host->machine, 0, input, size_bytes + 1);
+        machine_run(host->machine);
+    } else {
+        run_child(host, input, size_bytes + 1);
+    }
     free(input);
 }
 
 bool host_event(struct host *host, const struct sim_event *event)
 {
+    if (host->machine) {
+        return machine_event(host->machine, event);
+    }
     const bool wakes = event->kind == SIM_EVENT_RESUME ||
                        (event->kind == SIM_EVENT_TIMER && event->timer == host->wake);
     if (wakes) {
@@ -102,23 +167,23 @@ bool host_event(struct host *host, const struct sim_event *event)
 
 bool host_next(struct host *host, struct machine_notice *notice)
 {
-    return next_of_child(host, notice);
+    return host->machine ? machine_next(host->machine, notice) : next_of_child(host, notice);
 }
 
 bool host_is_idle(const struct host *host)
 {
-    (void)host;
-    return true;
+    return !host->machine || machine_is_idle(host->machine);
 }
 
 bool host_has_timeout(const struct host *host)
 {
-    return process_wake_ns(host->child) != UINT64_MAX;
+    return host->machine ? machine_has_timeout(host->machine, 0)
+                         : process_wake_ns(host->child) != UINT64_MAX;
 }
 
 const char *host_half_line(struct host *host)
 {
-    return process_half_line(host->child);
+    return host->machine ? machine_half_line(host->machine, 0) : process_half_line(host->child);
 }
 
 enum host_repeats host_repeats(const struct host *host)
@@ -128,5 +193,5 @@ enum host_repeats host_repeats(const struct host *host)
         [PROCESS_REPEATS_THREADS] = HOST_REPEATS_THREADS,
         [PROCESS_REPEATS_MESSAGES] = HOST_REPEATS_MESSAGES,
     };
-    return of_child[process_repeats(host->child)];
+    return host->machine ? HOST_REPEATS_EXACTLY : of_child[process_repeats(host->child)];
 }

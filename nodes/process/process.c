@@ -17,9 +17,10 @@
 enum message { REQUEST, REPLY };
 static const char *const message_names[] = {"message", "reply", NULL};
 
-enum timer { WAKE, TO_ITSELF, INIT };
-static const char *const timer_names[] = {"wake", "to_itself", "init", NULL};
+enum timer { WAKE, TO_ITSELF, INIT, HALF_LINE };
+static const char *const timer_names[] = {"wake", "to_itself", "init", "half_line", NULL};
 #define INIT_NS (10 * SIM_S)       /* A program must have answered "init" by then. */
+#define HALF_LINE_NS SIM_S         /* A thread may wait briefly between two parts of a line. */
 #define TO_ITSELF_NS (10 * SIM_US) /* Delay of a message from the program to itself. */
 
 enum fact { REPEATS };
@@ -309,6 +310,7 @@ static void take_notice(struct process_node *node, struct sim_env *env,
     switch (notice->kind) {
     case MACHINE_OUTPUT:
         node->panicked = false;
+        node->in_line = false;
         if (!node->problem[0]) {
             deliver(node, env, notice->text);
         }
@@ -337,9 +339,9 @@ static void exchange(struct process_node *node, struct sim_env *env)
             take_notice(node, env, &notice);
         }
     } while (!node->problem[0] && feed(node, env));
-    const char *half = host_is_idle(node->host) ? host_half_line(node->host) : NULL;
-    if (half) {
-        process_fail(node, "stopped in the middle of a line of output: %s", half);
+    if (!node->in_line && host_is_idle(node->host) && host_half_line(node->host)) {
+        node->in_line = true;
+        sim_timer_set(env, HALF_LINE, HALF_LINE_NS);
     }
 }
 
@@ -358,7 +360,7 @@ static void open_letter(struct process_node *node, struct sim_env *env)
 
 static void handle(struct process_node *node, struct sim_env *env, const struct sim_event *event)
 {
-    if (event->kind == SIM_EVENT_MESSAGE) {
+    if (event->kind == SIM_EVENT_MESSAGE && event->protocol != &machine_protocol) {
         if (event->protocol) { /* A service has sent it. */
             count_message(env, false);
         }
@@ -369,6 +371,10 @@ static void handle(struct process_node *node, struct sim_env *env, const struct 
         open_letter(node, env);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == INIT) {
         init_timed_out(node, env);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == HALF_LINE && node->in_line &&
+               host_half_line(node->host)) {
+        process_fail(node, "stopped in the middle of a line of output: %s",
+                     host_half_line(node->host));
     }
 }
 
@@ -409,7 +415,7 @@ const struct sim_node_kind process_kind = {
     .facts = facts,
     .fact_count = sizeof facts / sizeof *facts,
     .streams = true,
-    .protocols = (const struct sim_protocol *const[]){&services_protocol, NULL},
+    .protocols = (const struct sim_protocol *const[]){&services_protocol, &machine_protocol, NULL},
     .hears_closing = true,
     .tells = workloads_tells,
     .tell_count = WORKLOADS_TELLS,

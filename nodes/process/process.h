@@ -31,6 +31,7 @@ struct process_node {
     struct asked *asked;    /* The latest operation of each session. */
     struct letter *letters; /* Messages to itself; the first to arrive comes first. */
     struct consumers consumers;
+    bool in_line;         /* It has waited since it began its unfinished line of output. */
     bool panicked;        /* `last_words` is the first line of a Go panic. */
     char last_words[200]; /* The line of standard error that best explains an exit. */
     char problem[400];    /* Why the node has failed; "" if it has not. */

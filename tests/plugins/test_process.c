@@ -17,6 +17,11 @@ static void need_python(void)
     }
 }
 
+static bool is_supervised(void)
+{
+    return !getenv("FALLACY_PRELOAD") && !machine_unavailable();
+}
+
 struct outcome {
     uint64_t hash;
     uint64_t answered;
@@ -104,7 +109,7 @@ Test(process, a_sweep_prints_lines_that_start_the_program)
 /* Each faulty program ends the run with a message that describes the fault. */
 Test(process, bad_programs_are_findings)
 {
-    static const struct {
+    const struct {
         const char *command;
         const char *said;
     } rows[] = {
@@ -119,7 +124,7 @@ Test(process, bad_programs_are_findings)
         {"echo hello; cat", "not a valid message"},
         {"cat >/dev/null", "but has not answered"},
         {"read init; sleep 1000", "in 10 s"},
-        {"yes", "endlessly"},
+        {"yes", is_supervised() ? "not a valid message: y" : "endlessly"},
         {"yes >&2", "endlessly"},
         {"no_such_program", "exited with code 127"},
         {"yes | tr -d '\\n' | head -c 1000000; sleep 9", "in the middle of a line"},
@@ -374,11 +379,6 @@ Test(process, the_first_read_of_seq_kv_may_be_stale)
 /* ---- What the supervisor adds -----------------------------------------------------------------
  */
 
-static bool is_supervised(void)
-{
-    return false;
-}
-
 /* It has no dynamic libc, like a program in Go, and shows a broadcast only after 2 s. */
 static const char static_program[] =
     "#include <stdio.h>\n#include <stdlib.h>\n#include <string.h>\n#include <time.h>\n"
@@ -409,4 +409,34 @@ Test(process, a_verdict_that_rests_on_the_real_clock_is_unknown, .init = make_fo
                 "'clients=[{\"operations\": {\"broadcast\": 1}, \"start\": \"1001ms\", \"think\": "
                 "\"1ms\"}]'",
                 is_supervised() ? "holds        delivered" : "unknown      delivered");
+}
+
+/* The program creates a file, and exits if it finds one. */
+Test(process, files_are_on_the_simulated_disk, .init = make_folder, .fini = remove_folder)
+{
+    if (!is_supervised()) {
+        cr_skip_test("files are real without the supervisor");
+    }
+#define WRITER                                                                                     \
+    "run " STORE                                                                                   \
+    " --trust --set settle=1s --set duration=2s --set clients=[] --set 'expect={\"crash_free\": "  \
+    "\"holds\"}' --set "                                                                           \
+    "\"nodes[0].config.command=test -e $D/file && exit 9; echo >$D/file; read line; read line\" "
+    EXPECT_EXIT(1, WRITER "--set 'faults=[{\"at\": \"1s\", \"kill\": \"n\", \"for\": \"1ms\"}]'",
+                "code 9");
+    EXPECT_EXIT(0, WRITER "--set 'faults=[{\"at\": \"1s\", \"crash\": \"n\", \"for\": \"1ms\"}]'");
+    cr_expect_not(exists("file"));
+    EXPECT_EXIT(0, WRITER "--set faults=[] --set nodes[0].config.open_folders=$D");
+    cr_expect(exists("file"));
+}
+
+/* Go's library writes the end of a line by itself, and its runtime may wait in between. */
+Test(process, a_line_may_be_written_in_parts)
+{
+    const char *const sets[] = {"nodes[0].config.command=read init; printf "
+                                "'{\"dest\":\"c0\",\"body\":{}}'; sleep 0.1; echo; read end",
+                                "clients=[]", "faults=[]", "duration=12s",
+                                "expect={\"crash_free\": \"holds\"}"};
+    const struct outcome outcome = run(STORE, sets, 5);
+    cr_expect_str_eq(outcome.detail, "");
 }
