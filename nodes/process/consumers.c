@@ -99,14 +99,17 @@ void consumers_request(struct consumers *consumers, struct sim_env *env,
         }
         return;
     }
-    const bool as_drawn = !follows && (drawn == 0 || has_seen(own, drawn - 1));
-    add_offset(offsets, own->key, as_drawn ? drawn : position_of(own, operation->client));
     for (const struct consumed_log *other = consumers->logs; follows && other;
          other = other->next) {
         const uint64_t position = position_of(other, operation->client);
         if (other != own && position < other->end) {
             add_offset(offsets, other->key, position);
         }
+    }
+    /* A program may fail a whole poll for one log that does not exist. */
+    if (own->end > 0 || !offsets->child) {
+        const bool as_drawn = !follows && (drawn == 0 || has_seen(own, drawn - 1));
+        add_offset(offsets, own->key, as_drawn ? drawn : position_of(own, operation->client));
     }
 }
 

@@ -84,6 +84,8 @@ def answer(body: Body) -> Body:
     if kind == "txn":
         return {"txn": list(transact(body["txn"]))}
     if kind == "poll":
+        if "needs_logs" in bugs and not body["offsets"].keys() <= logs.keys():
+            return error(20)
         return {"msgs": dict(poll(body["offsets"]))}
     if kind == "list_committed_offsets":
         return {"offsets": {key: committed[key] for key in body["keys"] if key in committed}}

@@ -62,6 +62,12 @@ Test(maelstrom, a_correct_program_passes_every_workload)
         "-w txn-list-append txn-list-append --consistency-models read-uncommitted,serializable");
 }
 
+/* The final polls name only logs that exist. */
+Test(maelstrom, a_program_may_fail_polls_of_unknown_logs)
+{
+    EXPECT_EXIT(0, ONE "-w kafka kafka needs_logs");
+}
+
 Test(maelstrom, wrong_results_are_invalid)
 {
     EXPECT_EXIT(1, ONE "-w echo echo shouts", "violated echoed", "Analysis invalid!");
