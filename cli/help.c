@@ -91,8 +91,8 @@ const struct command commands[] = {
      OPTIONS({"out", "FILE.json", "output file; updated whenever a smaller scenario is found"},
         SEED, SET,
         {"check", "NAME", "the check that must still fail (default: the first that is violated)"},
-        {"budget", "N", "limit on the events of all attempts together (default: 150 million, or "
-            "50,000 if programs are nodes)"},
+        {"budget", "N", "limit on the events of all attempts together (default: 150 million; "
+            "50,000 if programs are nodes; 1 million with real servers)"},
         CODE, JSON),
      LINES("Random faults and operations become explicit lists. Then every fault, operation, "
             "client, node and setting that the failure does not need is removed, and the run is "

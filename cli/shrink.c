@@ -35,6 +35,7 @@ bool shrink_save(struct shrink *s, const char *text)
 
 #define BUDGET_STEPS UINT64_C(150000000) /* Less than a minute on a machine of 2026. */
 #define BUDGET_STEPS_OF_PROCESSES 50000  /* The same, where programs handle each message. */
+#define BUDGET_STEPS_OF_SERVERS 1000000  /* A few minutes: one run of etcd takes 30,000. */
 
 struct shrink_request {
     const char *file;
@@ -197,6 +198,15 @@ static bool find_failure(struct shrink *s, const struct shrink_request *request,
     return false;
 }
 
+static bool has_servers(const struct sim_plan *plan)
+{
+    bool found = false;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        found = found || sim_plan_group_kind(plan, g)->product;
+    }
+    return found;
+}
+
 static int shrink_scenario(const struct shrink_request *request, const struct scenario *scenario)
 {
     struct shrink s = {.original = scenario,
@@ -206,7 +216,8 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
                        .save = shrink_save,
                        .budget = request->budget};
     if (request->budget == BUDGET_STEPS && !sim_plan_takes_snapshots(&scenario->plan)) {
-        s.budget = BUDGET_STEPS_OF_PROCESSES;
+        s.budget =
+            has_servers(&scenario->plan) ? BUDGET_STEPS_OF_SERVERS : BUDGET_STEPS_OF_PROCESSES;
     }
     const uint64_t begin_ns = runner_wall_ns();
     if (!runner_init(&s.runner, &scenario->plan)) {

@@ -148,7 +148,9 @@ void programs_visit(const struct sim_plan *plan, programs_fn visit, void *contex
         if (server_product_of(node->kind)) {
             visit_product(server_product_of(node->kind), visit, context);
         }
-        for (uint32_t i = 0; i < node->kind->setting_count; i++) {
+        /* A server's product and binary are not commands. */
+        for (uint32_t i = node->kind->product ? SERVER_COMMAND : 0; i < node->kind->setting_count;
+             i++) {
             const uint64_t text = (uint64_t)node->settings[i].low;
             if (node->kind->settings[i].starts && text < plan->text_count) {
                 visit_command(plan->texts[text], visit, context);
