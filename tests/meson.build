@@ -167,6 +167,15 @@ if not get_option('core_only')
     test_modules += {'plugins/plugin': [program_dep]}
   endif
 endif
+if supervises and criterion_dep.found()
+  probe = executable('probe', files('supervisor/guests/files.c', 'supervisor/guests/machine.c',
+    'supervisor/guests/main.c', 'supervisor/guests/processes.c', 'supervisor/guests/sockets.c'),
+    include_directories: root_inc, dependencies: dependency('threads'),
+    override_options: ['b_sanitize=none', 'b_coverage=false', 'optimization=0'])
+  test_modules += {'supervisor/supervisor': [support_dep, declare_dependency(
+    sources: files('supervisor/rig.c'), link_with: supervisor_lib,
+    compile_args: '-DPROBE="@0@"'.format(probe.full_path()))]}
+endif
 # Only ./check --all runs these: comparisons over very many cases, and the whole catalogue with snapshots.
 suites = {'election_figures': 'long', 'txn_brute': 'long', 'snapshots': 'snapshots', 'long_runs': 'long'}
 # The sanitizers skip these, because other tests run the same code under them.

@@ -1,8 +1,11 @@
 #include "nodes/supervisor/machine.h"
 
+#include "nodes/supervisor/debugger.h"
 #include "nodes/supervisor/scheduler.h"
 
 #define START_NS_MAX SIM_MS /* Servers that seed from the clock must not start together. */
+
+static struct machine *machines; /* All that run, for machine_debug(). */
 
 const char *machine_unavailable(void)
 {
@@ -72,6 +75,8 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     static struct guest_page no_page;
     struct machine *m = disk_alloc(sizeof *m);
     const bool is_new = !sim_outside_disk(env)->content;
+    m->next = machines;
+    machines = m;
     m->env = env;
     m->disk = disk_of(env);
     m->cpus = options->cpus;
@@ -110,7 +115,13 @@ void machine_stop(struct machine *machine)
             process_end(m, process, SIGKILL);
         }
     }
+    debugger_look(m);
     processes_sweep(m);
+    struct machine **link = &machines;
+    while (*link != m) {
+        link = &(*link)->next;
+    }
+    *link = m->next;
     for (struct program *program = m->programs; program < m->programs + m->program_count;
          program++) {
         file_release(m, program->input);
@@ -258,4 +269,18 @@ const char *machine_half_line(struct machine *machine, uint32_t program)
 bool machine_disk_failed(const struct machine *machine)
 {
     return machine->disk->failed;
+}
+
+const char *machine_debug(const char *node)
+{
+    struct machine *m = machines;
+    while (m && strcmp(sim_node_name(m->env, sim_self(m->env)), node) != 0) {
+        m = m->next;
+    }
+    struct process *process =
+        m && m->program_count > 0 ? process_find(m, m->programs[0].process_id) : NULL;
+    if (!process || !process->first) {
+        return "runs no supervised program at this event";
+    }
+    return debugger_attach(m, process) ? NULL : "cannot be debugged without a pseudo-terminal";
 }

@@ -81,4 +81,8 @@ const char *machine_half_line(struct machine *machine, uint32_t program);
 /* Has a call failed because of a disk fault (EIO, ENOSPC) since the boot? */
 bool machine_disk_failed(const struct machine *machine);
 
+/* Hand the first program of the node with that name to gdb (debugger.h), and return when gdb
+ * continues. Returns NULL, or why it cannot, as the rest of a sentence about the node. */
+const char *machine_debug(const char *node);
+
 #endif

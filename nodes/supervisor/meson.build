@@ -30,6 +30,7 @@ if supervises
     'calls/table.c',
     'calls/time.c',
     'calls/timers.c',
+    'debugger.c',
     'disk/bytes.c',
     'disk/disk.c',
     'disk/names.c',

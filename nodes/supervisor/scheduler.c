@@ -4,6 +4,8 @@
 
 #include <inttypes.h>
 
+#include "nodes/supervisor/debugger.h"
+
 #define SLICE_NS (100 * SIM_US)
 #define CALL_NS (2 * SIM_US)
 /* A machine that is never idle is polling, and would make virtual time crawl. So a call costs twice
@@ -88,6 +90,15 @@ static void charge_call(struct thread *t)
     t->process->cpu_ns += ns;
 }
 
+/* Returns the signal with which the thread goes on, or 0. */
+static int on_fault(struct thread *t, const siginfo_t *fault)
+{
+    const bool emulated = fault->si_signo == SIGSEGV && fault->si_code == SI_KERNEL &&
+                          guest_emulate(&t->guest, t->machine->shared.page);
+    const bool stops = emulated ? t->guest.steps : fault->si_signo == SIGTRAP;
+    return (stops && debugger_trapped(t)) || emulated ? 0 : signal_fault(t, fault->si_signo);
+}
+
 /* Let a thread run until its next call, and handle that. */
 static void step(struct thread *t)
 {
@@ -112,10 +123,7 @@ static void step(struct thread *t)
             notice_failure(m, t->process->program,
                            "was killed from outside of the simulation, perhaps for lack of memory");
         } else if (stop == GUEST_FAULTED) {
-            const bool trapped = fault.si_signo == SIGSEGV && fault.si_code == SI_KERNEL;
-            signal = trapped && guest_emulate(&t->guest, m->shared.page)
-                         ? 0
-                         : signal_fault(t, fault.si_signo);
+            signal = on_fault(t, &fault);
         }
         if (guest_ticks() != m->looked_at_tick && t->wait == WAIT_NONE) {
             check_computing(t, &since_ns);
@@ -194,6 +202,7 @@ static uint64_t run_slice(struct machine *m)
         const uint32_t program = t->process->program;
         m->last = t;
         step(t);
+        debugger_look(m);
         check_files(m, program);
         if (guest_ticks() != m->looked_at_tick) {
             check_memory(m, program);

@@ -92,3 +92,8 @@ bool machine_disk_failed(const struct machine *machine)
 {
     return false;
 }
+
+const char *machine_debug(const char *node)
+{
+    return "runs no supervised program";
+}

@@ -193,6 +193,7 @@ struct program {
 struct queued_notice;
 
 struct machine {
+    struct machine *next;
     struct sim_env *env;
     struct disk *disk;
     struct guest_shared shared;

@@ -58,7 +58,8 @@ void guest_resume(struct guest *guest, int signal)
         (void)ptrace(PTRACE_SETREGS, guest->id, NULL, &guest->registers);
         guest->changed = false;
     }
-    (void)ptrace(PTRACE_CONT, guest->id, NULL, (void *)(intptr_t)signal);
+    (void)ptrace(guest->steps ? PTRACE_SINGLESTEP : PTRACE_CONT, guest->id, NULL,
+                 (void *)(intptr_t)signal);
 }
 
 enum guest_stop guest_wait(struct guest *guest, siginfo_t *signal)
@@ -148,6 +149,7 @@ long guest_clone(struct guest *guest, uint64_t flags, uint64_t stack, uint64_t t
     }
     *child = *guest;
     child->id = (pid_t)id;
+    child->steps = false;
     child->process = flags & CLONE_THREAD ? guest->process : child->id;
     (void)next_stop(child);
     child->registers.rsp = stack ? stack : guest->registers.rsp;

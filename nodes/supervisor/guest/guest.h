@@ -26,6 +26,7 @@ struct guest {
     pid_t process;
     struct user_regs_struct registers;
     bool changed; /* The kernel does not have `registers` yet. */
+    bool steps;   /* A debugger wants it to stop after one instruction. */
     int cpu;      /* The real one to which it is bound. */
 };
 
