@@ -36,6 +36,7 @@ const struct command commands[] = {
             "operations, facts and faults; the default) or trace (every event)"},
         {"verbose", NULL, "print the whole timeline and every verdict"},
         {"stop-at", "EVENT", "under a debugger, stop at this event; explain prints event numbers"},
+        {"debug", "NODE", "at --stop-at, let gdb take over this node's server or program"},
         {"check-determinism", NULL, "run twice, and check that both runs have the same events"},
         CODE, JSON),
      LINES("SCENARIO is a JSON file, the name of a scenario of the catalogue (such as "

@@ -1,11 +1,13 @@
 /* `fallacy run`: one seed of a scenario, summarised as a short story, and recorded on request. */
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "cli/common/command.h"
 #include "cli/common/recorder.h"
 #include "cli/common/shell_word.h"
+#include "nodes/supervisor/machine.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
@@ -23,6 +25,7 @@ struct run_request {
     const char *level_name;
     enum recording_level level;
     uint64_t stop_at;
+    const char *debugged; /* A node's name, or NULL. */
     bool json;
     bool verbose;
     bool twice; /* --check-determinism */
@@ -38,6 +41,7 @@ static bool read_request(struct run_request *request, int argc, char **argv)
         {"out", OPTION_RECORDING, &request->out, NULL},
         {"level", OPTION_TEXT, &request->level_name, NULL},
         {"stop-at", OPTION_U64, &request->stop_at, NULL},
+        {"debug", OPTION_TEXT, &request->debugged, NULL},
         {"json", OPTION_FLAG, &request->json, NULL},
         {"verbose", OPTION_FLAG, &request->verbose, NULL},
         {"check-determinism", OPTION_FLAG, &request->twice, NULL},
@@ -47,11 +51,28 @@ static bool read_request(struct run_request *request, int argc, char **argv)
     if (!options_read(options, argc, argv, &request->file, 1, 1)) {
         return false;
     }
+    if (request->debugged && request->stop_at == 0) {
+        return errors_add("--debug needs --stop-at, the event at which the debugger takes over");
+    }
     if (!recording_level_parse(request->level_name, &request->level)) {
         return errors_add("--level: expected outcome, history or trace, got '%s'",
                           request->level_name);
     }
     return true;
+}
+
+/* `node`: the name of the node whose program is debugged; NULL: the simulator is. */
+static void stop_for_debugger(const void *node)
+{
+    if (!node) {
+        (void)signal(SIGTRAP, SIG_IGN); /* A debugger still gets the signal. */
+        (void)raise(SIGTRAP);
+        return;
+    }
+    const char *problem = machine_debug(node);
+    if (problem) {
+        (void)fprintf(stderr, "fallacy: --debug: %s %s\n", (const char *)node, problem);
+    }
 }
 
 /* The outcome of a run. */
@@ -172,7 +193,7 @@ static int run_recorded(const struct run_request *request, const struct scenario
     struct sim_world *world = NULL;
     if (!request->json || request->stop_at) {
         story_init(&story, &scenario->plan, &world, sink);
-        story_stop_at(&story, request->stop_at);
+        story_stop_at(&story, request->stop_at, stop_for_debugger, request->debugged);
         sink = &story.sink;
     }
     uint64_t wall_ns;

@@ -217,6 +217,8 @@ if not get_option('core_only')
     suite: ['short', 'plain'], priority: 1, env: tests_env)
   test('servers_long', find_program('python3'), args: servers + ['--long'], protocol: 'tap', timeout: 1200,
     suite: 'long', priority: 2, env: tests_env)
+  test('debugger', find_program('python3'), args: [files('debugger_check.py'), fallacy_exe],
+    protocol: 'tap', suite: ['long', 'plain'], timeout: 120, workdir: meson.project_source_root())
   test('setup', find_program('python3'), args: files('setup_check.py'), protocol: 'tap', suite: 'short')
   test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
   test('measures', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],

@@ -1,7 +1,5 @@
 #include "reports/story/story.h"
 
-#include <signal.h>
-
 #define TOLD                                                                                       \
     (1u << SIM_REC_CRASH | 1u << SIM_REC_PAUSE | 1u << SIM_REC_LEAVE | 1u << SIM_REC_FACT |        \
      1u << SIM_REC_FAULT | 1u << SIM_REC_VIOLATION | 1u << SIM_REC_BOOT | 1u << SIM_REC_RESUME)
@@ -183,7 +181,7 @@ static void collect(void *context, const struct sim_record *record)
         story->next->record(story->next->context, record);
     }
     if (record->sequence == story->stop_at) {
-        (void)raise(SIGTRAP);
+        story->stop(story->stop_context);
     }
     if (!(TOLD >> record->kind & 1)) {
         return;
@@ -222,10 +220,12 @@ void story_init(struct story *story, const struct sim_plan *plan, struct sim_wor
     story->sink.load = next ? next->load : NULL;
 }
 
-void story_stop_at(struct story *story, uint64_t event)
+void story_stop_at(struct story *story, uint64_t event, void (*stop)(const void *context),
+                   const void *context)
 {
     if (event > 0) {
-        (void)signal(SIGTRAP, SIG_IGN); /* A debugger still gets the signal. */
+        story->stop = stop;
+        story->stop_context = context;
         story->stop_at = event;
         story->sink.kinds = UINT32_MAX;
     }

@@ -23,6 +23,8 @@ struct story {
     const struct sim_sink *next;    /* A recording, which gets every record it wants; or NULL. */
     struct sim_sink sink;           /* To give to the world. */
     uint64_t stop_at;               /* See story_stop_at(). */
+    void (*stop)(const void *context);
+    const void *stop_context;
     struct story_line lines[STORY_LINES_MAX];
     size_t line_count;
     size_t left_out;
@@ -39,8 +41,9 @@ struct story {
  * the pointer that sim_world_new() fills in. */
 void story_init(struct story *story, const struct sim_plan *plan, struct sim_world *const *world,
                 const struct sim_sink *next);
-/* Before the run: stop in the debugger, if there is one, at this event; 0: never. */
-void story_stop_at(struct story *story, uint64_t event);
+/* Before the run: call `stop` at this event, for a debugger; 0: never. */
+void story_stop_at(struct story *story, uint64_t event, void (*stop)(const void *context),
+                   const void *context);
 
 struct story_text {
     char text[320];
