@@ -155,6 +155,7 @@ if not get_option('core_only')
     'sim/plan': [cli_dep],
     'sim/released_plans': [cli_dep],
     'sim/snapshots': [cli_dep],
+    'sim/tied': [cli_dep],
     'stores/cap_stores': [cli_dep],
     'stores/dynamo_objects': [nodes_dep, cjson_dep],
     'stores/ladder': [program_dep],

@@ -333,6 +333,10 @@ void recording_add_faults(struct recording *recording, const struct sim_fault *f
         char targets[WORDS_MAX];
         char peers[WORDS_MAX];
         describe_selection(targets, plan, &f->targets);
+        if (f->tie.present) {
+            SIM_APPEND(targets, " %s %s%s%s", f->tie.after ? "after" : "before",
+                       sim_call_names[f->tie.call], f->tie.file[0] ? " of " : "", f->tie.file);
+        }
         describe_selection(peers, plan, &f->peers);
         const char *shape = f->kind == SIM_FAULT_PARTITION ? shape_names[f->shape] : NULL;
         recording_row(recording, add, "iiiioottti", (int64_t)i, (int64_t)f->kind,

@@ -121,7 +121,10 @@ static bool tell(struct story *story, const struct sim_record *r, struct story_l
         } else if (r->detail == SIM_FAULT_KILL && r->node != SIM_NOBODY) {
             story->killed[r->node] = r->b;
         }
-        SIM_APPEND(line->words, "%s", story_tell_fault(*story->world, r).words);
+        const struct story_fault told = story_tell_fault(*story->world, r);
+        SIM_APPEND(line->words, "%s", told.words);
+        story->call[0] = '\0';
+        SIM_APPEND(story->call, "%s", event_is_told_by_host(r) ? told.call : "");
         return !same && !event_is_told_by_host(r); /* The first record names all nodes. */
     } else if (r->kind == SIM_REC_BOOT) {
         story->leader = r->node == story->leader ? SIM_NOBODY : story->leader;
@@ -130,6 +133,16 @@ static bool tell(struct story *story, const struct sim_record *r, struct story_l
     if ((r->kind == SIM_REC_BOOT && r->time_ns == 0) ||
         (r->kind == SIM_REC_CRASH && r->b == 0 && story->killed[r->node])) {
         return false;
+    }
+    if (story->call[0] && tell_of_node(story, line, r->node)) {
+        const char *loss = strstr(line->words, " and lose");
+        char rest[sizeof line->words] = "";
+        SIM_APPEND(rest, "%s%s%s", story->call, loss ? "," : "", loss ? loss : "");
+        line->words[loss ? (size_t)(loss - line->words) : strlen(line->words)] = '\0';
+        SIM_APPEND(line->words, "%s", rest);
+        line->record.sequence = 0; /* No other node joins this line. */
+        story->call[0] = '\0';
+        return true;
     }
     return !(same && tell_of_node(story, same, r->node)) && tell_of_node(story, line, r->node);
 }

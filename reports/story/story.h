@@ -31,8 +31,9 @@ struct story {
     uint64_t terms[SIM_NODES_MAX];     /* The last that each node published. */
     uint64_t led_terms[SIM_NODES_MAX]; /* The last in which it led. */
     bool killed[SIM_NODES_MAX];        /* Its crash has been told as a kill. */
-    uint32_t leader;                   /* The latest leader. */
-    uint64_t settle_ns;                /* When a quorum was healed; 0: not yet. */
+    char call[100];     /* Of a tied fault whose line follows: see struct story_fault. */
+    uint32_t leader;    /* The latest leader. */
+    uint64_t settle_ns; /* When a quorum was healed; 0: not yet. */
     uint64_t cut_ns; /* When a partition began whose effect on majorities is not described yet; else
                       * SIM_NEVER. */
 };
@@ -54,6 +55,7 @@ struct story_text story_line_text(const struct story_line *line, const char *sep
 struct story_fault {
     char words[240]; /* "partition begins: n1 to n2, one way" */
     char scope[200]; /* "n1 to n2, one way"; "" if the fault has no nodes. */
+    char call[100];  /* The end of `words`: " just after it syncs"; "" if it is not tied. */
 };
 /* Describe a record of kind FAULT with all nodes of its fault. Only a sink may call it. */
 struct story_fault story_tell_fault(const struct sim_world *world, const struct sim_record *record);

@@ -147,7 +147,7 @@ static void say_scope(struct line *line, const struct sim_fault_at_hand *at, boo
         say_division(line, at);
     } else if (f->kind == SIM_FAULT_PARTITION) {
         say_sides(line, at, "from", f->shape == SIM_CUT_ONE_WAY);
-    } else if (f->kind == SIM_FAULT_FIREWALL) {
+    } else if (f->kind == SIM_FAULT_FIREWALL || f->kind == SIM_FAULT_HOLD) {
         say_sides(line, at, "from", true);
     } else if (f->kind == SIM_FAULT_LINK) {
         say_sides(line, at, "with", f->one_way);
@@ -161,10 +161,24 @@ static void say_scope(struct line *line, const struct sim_fault_at_hand *at, boo
     }
 }
 
+/* " just after it renames db.tmp" */
+static void say_call(struct story_fault *told, const struct sim_plan *plan, uint32_t node,
+                     const struct sim_fault_at_hand *at)
+{
+    const struct sim_tie *tie = &at->fault->tie;
+    const bool numbered = at->file[0] && !plan->nodes[node].kind->stopped;
+    SIM_APPEND(told->call, " just %s it %ss%s%s%s", tie->after ? "after" : "before",
+               sim_call_names[tie->call], at->file[0] ? " " : "",
+               numbered                       ? "records of file "
+               : tie->call == SIM_CALL_RENAME ? "a file to "
+                                              : "",
+               at->file);
+}
+
 struct story_fault story_tell_fault(const struct sim_world *world, const struct sim_record *r)
 {
     const struct sim_plan *plan = sim_world_plan(world);
-    struct story_fault told = {"", ""};
+    struct story_fault told = {"", "", ""};
     struct line scope = {.plan = plan};
     struct line value = {.plan = plan};
     struct event_parts parts = {.value = value.text};
@@ -173,6 +187,9 @@ struct story_fault story_tell_fault(const struct sim_world *world, const struct 
     const struct sim_fault *faults = sim_world_faults(world, &count);
     if (sim_world_fault_at_hand(world, &at)) {
         say_scope(&scope, &at, r->b);
+        if (at.fault->tie.present && r->b) {
+            say_call(&told, plan, r->node, &at);
+        }
         parts.node = memcpy(told.scope, scope.text, sizeof told.scope);
         for (uint32_t node = 0; node < plan->node_count; node++) {
             parts.plural |= node != r->node && has(at.targets, node);
@@ -187,5 +204,6 @@ struct story_fault story_tell_fault(const struct sim_world *world, const struct 
         SIM_APPEND(value.text, "%" PRId64, faults[r->a].amount);
     }
     event_append(told.words, sizeof told.words, plan, r, parts);
+    SIM_APPEND(told.words, "%s%s", told.call[0] && strchr(told.words, ':') ? "," : "", told.call);
     return told;
 }

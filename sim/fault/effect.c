@@ -369,6 +369,10 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
     case SIM_FAULT_DISCONNECT:
         disconnect(world, node);
         break;
+    case SIM_FAULT_STARVE:
+        a->notes[node] = world->nodes[node].incarnation;
+        break;
+    case SIM_FAULT_HOLD:
     case SIM_FAULT_PARTITION: /* Concerns pairs of nodes: update_pairs(). */
     case SIM_FAULT_LINK:
     case SIM_FAULT_HEAL:
@@ -410,6 +414,11 @@ static void end_on(struct sim_world *world, const struct sim_activation *a, uint
     case SIM_FAULT_ADMIN_SET:
         unadminister(world, f, node);
         break;
+    case SIM_FAULT_STARVE:
+        if (world->nodes[node].up && world->nodes[node].incarnation == a->notes[node]) {
+            sim_host_receive(world, &world->nodes[node], SIM_PEND_RESUME, 0, 0);
+        }
+        break;
     default: /* Cannot be undone, or does not act on single nodes. */
         break;
     }
@@ -439,6 +448,10 @@ static void update_pairs(struct sim_world *world, const struct sim_activation *a
         break;
     case SIM_FAULT_MOVE:
         sim_net_refresh(world);
+        break;
+    case SIM_FAULT_HOLD:
+        world->holds = on ? world->holds + 1 : world->holds - 1;
+        sim_hold_release(world);
         break;
     default:
         break;

@@ -6,6 +6,8 @@
  *          |          no condition, or it holds     | every_ns
  *          +----------------------------------------+
  *
+ * A fault that is tied to a call waits for that call before it begins: tied.c.
+ *
  * Every begin draws from a random stream of its own, derived from (seed, fault, number of this
  * begin). So no fault changes the draws of another, however often it repeats. */
 #include "sim/fault/fault_internal.h"
@@ -141,11 +143,14 @@ static uint32_t resolve_targets(const struct sim_world *world, struct sim_activa
                                 struct sim_rng *rng)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
+    const struct sim_selection caller = {
+        .count = 1, .selectors = {{SIM_SELECT_NODE, world->fault_runs[a->fault].caller}}};
+    const struct sim_selection *targets = f->tie.present ? &caller : &f->targets;
     if (f->kind == SIM_FAULT_PARTITION && f->shape == SIM_CUT_ISOLATE) {
-        return sim_partition_isolate(world, a, rng);
+        return sim_partition_isolate(world, targets, a, rng);
     }
     return sim_selection_resolve(
-        world, &f->targets, f->kind == SIM_FAULT_JOIN ? SIM_ABSENT : SIM_PRESENT, rng, a->targets);
+        world, targets, f->kind == SIM_FAULT_JOIN ? SIM_ABSENT : SIM_PRESENT, rng, a->targets);
 }
 
 /* Resolve the fault's targets and peers now; false if there are none. */
@@ -173,7 +178,7 @@ static bool resolve(struct sim_world *world, struct sim_activation *a, struct si
         return true;
     }
     const bool between = f->kind == SIM_FAULT_LINK || f->kind == SIM_FAULT_FIREWALL ||
-                         f->kind == SIM_FAULT_PARTITION;
+                         f->kind == SIM_FAULT_PARTITION || f->kind == SIM_FAULT_HOLD;
     return count > 0 && (!between || a->everybody || a->peer_count > 0);
 }
 
@@ -210,7 +215,8 @@ bool sim_world_fault_at_hand(const struct sim_world *world, struct sim_fault_at_
     *at_hand = (struct sim_fault_at_hand){.fault = f,
                                           .targets = a->targets,
                                           .peers = a->everybody ? NULL : a->peers,
-                                          .places = division ? a->notes : NULL};
+                                          .places = division ? a->notes : NULL,
+                                          .file = world->fault_runs[a->fault].file};
     return true;
 }
 
@@ -231,7 +237,7 @@ static void heal(struct sim_world *world)
     }
 }
 
-static void begin(struct sim_world *world, uint32_t fault)
+void sim_fault_begin(struct sim_world *world, uint32_t fault)
 {
     struct sim_fault_run *run = &world->fault_runs[fault];
     const struct sim_fault *f = &world->faults[fault];
@@ -313,7 +319,11 @@ void sim_faults_event(struct sim_world *world, const struct sim_pending *event)
         return;
     }
     run->met = false;
-    begin(world, fault);
+    if (world->faults[fault].tie.present) {
+        sim_tied_wait(world, fault);
+    } else {
+        sim_fault_begin(world, fault);
+    }
 }
 
 /* Called from a node's code. A fault must not interrupt the node's current event, so it begins in
@@ -434,9 +444,13 @@ static void relieve(struct sim_world *world, const uint64_t *fresh)
             sim_world_record(world, SIM_REC_FAULT, id, SIM_NOBODY, SIM_FAULT_HEAL, 0, UINT64_MAX,
                              1);
             sim_host_resume(world, id);
+            if (sim_starves(&world->nodes[id])) {
+                sim_host_receive(world, &world->nodes[id], SIM_PEND_RESUME, 0, 0);
+            }
             sim_host_boot(world, id);
         }
     }
+    sim_hold_release(world);
 }
 
 void sim_faults_settle(struct sim_world *world)
@@ -445,6 +459,7 @@ void sim_faults_settle(struct sim_world *world)
     uint64_t *healed = schedule->healed.words;
     struct sim_set fresh = schedule->healed;
     schedule->settled = true;
+    world->awaited_calls = 0;
     for (uint32_t group = 0; group < world->plan->group_count; group++) {
         choose_quorum(world, group, healed);
     }

@@ -4,6 +4,8 @@
  *     effect.c     what each kind does to a target, and how that is undone
  *     partition.c  shapes of partitions, and who can still talk to whom
  *     select.c     selections -> sets of nodes
+ *     tied.c       faults that wait for a call
+ *     hold.c       held messages, starved threads
  *     scale.c      groups that grow and shrink
  *     swarm.c      schedules drawn at random before the run
  *
@@ -17,6 +19,7 @@
 #ifndef SIM_FAULT_INTERNAL_H
 #define SIM_FAULT_INTERNAL_H
 
+#include "sim/host/calls.h"
 #include "sim/world/world_internal.h"
 
 /* ---- Sets of nodes ----------------------------------------------------------------------- */
@@ -55,7 +58,7 @@ struct sim_activation {
     bool everybody;       /* No peers were named. */
     uint64_t *targets;    /* Set of nodes; all in one block with this. */
     uint64_t *peers;
-    /* By node: CRASH, WIPE: its incarnation; PAUSE: generation of its pause;
+    /* By node: CRASH, WIPE, STARVE: its incarnation; PAUSE: generation of its pause;
      * PARTITION in a random shape: its place; ISOLATE: equal if connected. SIM_NOBODY: nothing was
      * done to it. */
     uint32_t *notes;
@@ -68,12 +71,18 @@ enum sim_fault_event { SIM_FAULT_EVENT_END, SIM_FAULT_EVENT_BEGIN, SIM_FAULT_EVE
  * present. */
 enum sim_scaled { SIM_SCALED_NOT, SIM_SCALED_IN, SIM_SCALED_OUT };
 
+enum sim_tie_state { SIM_TIE_IDLE, SIM_TIE_WAITS, SIM_TIE_DUE };
+
 /* One for each fault. */
 struct sim_fault_run {
-    uint64_t order; /* SCALE: which of all orders the last begin was, from 1. */
-    uint32_t begun; /* Times so far. */
-    bool armed;     /* Its time has come, and it waits for its condition. */
-    bool met;       /* The condition was met, and its begin is pending. */
+    uint64_t order;          /* SCALE: which of all orders the last begin was, from 1. */
+    uint32_t begun;          /* Times so far. */
+    bool armed;              /* Its time has come, and it waits for its condition. */
+    bool met;                /* The condition was met, and its begin is pending. */
+    uint8_t tie;             /* enum sim_tie_state */
+    uint32_t skipped;        /* Matching calls since it waits. */
+    uint32_t caller;         /* The node that made the call, */
+    char file[SIM_NAME_MAX]; /* and the name of its file; "": none. */
 };
 
 /* Of the world; in front of world->fault_runs. */
@@ -84,7 +93,10 @@ struct sim_schedule {
     uint32_t armed_count;                  /* 0: facts need no look. */
     const struct sim_activation *recorded; /* Its begin or end is being recorded. */
     bool settled;                          /* The second phase: nothing begins or ends any more. */
-    struct sim_set healed; /* In the second phase: the chosen nodes and all clients. */
+    struct sim_set healed;     /* In the second phase: the chosen nodes and all clients. */
+    struct sim_message **held; /* In order of arrival. */
+    size_t held_count;
+    size_t held_capacity;
 };
 
 static inline struct sim_schedule *sim_schedule_of(const struct sim_world *world)
@@ -107,9 +119,18 @@ static inline bool sim_is_healed(const struct sim_world *world, uint32_t node)
 
 /* ---- fault.c ----------------------------------------------------------------------------- */
 
+void sim_fault_begin(struct sim_world *world, uint32_t fault);
 /* Does this activation change the link between two nodes? */
 bool sim_activation_touches(const struct sim_world *world, const struct sim_activation *a,
                             uint32_t from, uint32_t to);
+
+/* ---- tied.c, hold.c ---------------------------------------------------------------------- */
+
+void sim_tied_wait(struct sim_world *world, uint32_t fault);
+/* Deliver the messages that are no longer held. */
+void sim_hold_release(struct sim_world *world);
+/* As sim_is_starved(), but also if the node is healed. */
+bool sim_starves(const struct sim_env *env);
 
 /* ---- select.c ---------------------------------------------------------------------------- */
 
@@ -124,6 +145,10 @@ enum sim_presence {
  * choose among. */
 uint32_t sim_selection_resolve(const struct sim_world *world, const struct sim_selection *selection,
                                enum sim_presence presence, struct sim_rng *rng, uint64_t *set);
+
+/* Could the selection choose this node now? */
+bool sim_selection_covers(const struct sim_world *world, const struct sim_selection *selection,
+                          uint32_t node);
 
 /* Does some selected node meet the condition now? A random selector means all nodes that it could
  * choose; without selectors every node counts that is not a client. */
@@ -159,8 +184,8 @@ void sim_scale_step(struct sim_world *world, uint32_t fault, uint64_t order);
 bool sim_shape_is_random(uint32_t shape);
 /* Find the targets of an isolation, and note which nodes stay connected with each other: those with
  * equal notes. Returns how many targets there are. */
-uint32_t sim_partition_isolate(const struct sim_world *world, struct sim_activation *a,
-                               struct sim_rng *rng);
+uint32_t sim_partition_isolate(const struct sim_world *world, const struct sim_selection *selection,
+                               struct sim_activation *a, struct sim_rng *rng);
 /* A node named on both sides of a partition counts only on the smaller side, or on the targets'
  * side if both are equal. So "zone b from all" cuts zone b from the rest. If both sides are the
  * same nodes, they stay as they are. */

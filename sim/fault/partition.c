@@ -16,10 +16,9 @@ bool sim_shape_is_random(uint32_t shape)
 #define ALONE (UINT32_C(1) << 31)
 static_assert(SIM_SELECTORS_MAX < 31 && SIM_NODES_MAX < ALONE, "a note has a bit a selector");
 
-uint32_t sim_partition_isolate(const struct sim_world *world, struct sim_activation *a,
-                               struct sim_rng *rng)
+uint32_t sim_partition_isolate(const struct sim_world *world, const struct sim_selection *selection,
+                               struct sim_activation *a, struct sim_rng *rng)
 {
-    const struct sim_selection *selection = &sim_activation_fault(world, a)->targets;
     uint32_t count = 0;
     memset(a->notes, 0, world->node_count * sizeof *a->notes);
     for (uint32_t i = 0; i < selection->count; i++) {

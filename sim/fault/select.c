@@ -72,8 +72,8 @@ static bool selector_covers(const struct sim_world *world, const struct sim_sele
     }
 }
 
-static bool selection_covers(const struct sim_world *world, const struct sim_selection *selection,
-                             uint32_t node)
+bool sim_selection_covers(const struct sim_world *world, const struct sim_selection *selection,
+                          uint32_t node)
 {
     for (uint32_t i = 0; i < selection->count; i++) {
         if (selector_covers(world, &selection->selectors[i], node)) {
@@ -89,7 +89,7 @@ bool sim_selection_holds(const struct sim_world *world, const struct sim_selecti
     for (uint32_t i = 0; i < selection->count; i++) {
         assert(!sim_selector_moves(selection->selectors[i].kind));
     }
-    return selection_covers(world, selection, node);
+    return sim_selection_covers(world, selection, node);
 }
 
 void sim_shuffle(struct sim_rng *rng, uint32_t *values, uint32_t count)
@@ -176,7 +176,7 @@ bool sim_condition_met_by(const struct sim_world *world, const struct sim_condit
     const struct sim_env *env = &world->nodes[node];
     return fact == condition->fact && env->kind == condition->kind && env->up &&
            (condition->at_least ? value >= condition->wanted : value == condition->wanted) &&
-           (condition->nodes.count == 0 || selection_covers(world, &condition->nodes, node));
+           (condition->nodes.count == 0 || sim_selection_covers(world, &condition->nodes, node));
 }
 
 bool sim_condition_met(const struct sim_world *world, const struct sim_condition *condition)

@@ -3,6 +3,7 @@
  * A message that costs cpu time is handled when that time has passed, which delays its effects.
  * Events that arrive meanwhile wait in the run queue, in order of arrival. A paused host (a garbage
  * collection, a stopped virtual machine) queues everything. */
+#include "sim/host/calls.h"
 #include "sim/world/world_internal.h"
 
 /* ---- The cpu and its run queue ---------------------------------------------------------- */
@@ -156,6 +157,9 @@ static inline void run_event(struct sim_world *world, struct sim_env *env, uint3
     }
     sim_world_dispatch(world, env, &event);
     sim_net_release(world, m);
+    if (SIM_UNLIKELY(kind == SIM_PEND_BOOT)) {
+        (void)sim_at_call(env, SIM_CALL_START, true, NULL);
+    }
 }
 
 static void cpu_schedule(struct sim_world *world, struct sim_env *env)
@@ -312,6 +316,7 @@ void sim_host_boot(struct sim_world *world, uint32_t node)
     if (env->plan->host.clock.sync_interval_ns) {
         sim_world_push(world, world->now_ns, SIM_PEND_CLOCK, node, env->incarnation, 0);
     }
+    (void)sim_at_call(env, SIM_CALL_START, false, NULL);
     sim_host_receive(world, env, SIM_PEND_BOOT, 0, 0);
 }
 
@@ -499,6 +504,7 @@ void sim_host_synced(struct sim_world *world, const struct sim_pending *event)
         world->metrics.disk_errors++;
     }
     sim_world_record(world, SIM_REC_SYNCED, env->id, SIM_NOBODY, status, 0, token, records);
+    sim_faults_call(env, SIM_CALL_SYNC, true, SIM_NOBODY);
     sim_host_receive(world, env, SIM_PEND_SYNCED, token, status);
 }
 

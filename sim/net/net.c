@@ -351,6 +351,9 @@ bool sim_net_deliver(struct sim_world *world, struct sim_message *m)
         sim_net_drop(world, m, SIM_DROP_REFUSED);
         return true;
     }
+    if (SIM_UNLIKELY(world->holds) && sim_faults_hold(world, m)) {
+        return true;
+    }
     /* A stream's receiver closes its window instead, and the messages wait (RFC 9293, 3.8.6). */
     if (receiver->cpu.backlog_messages && !m->stream &&
         receiver->run_count >= receiver->cpu.backlog_messages) {

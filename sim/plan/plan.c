@@ -210,6 +210,15 @@ void sim_disk_knobs_apply(struct sim_disk_knobs *knobs, const struct sim_disk_ch
     sim_knobs_apply(sim_disk_table, knobs, &change->knobs, change->fields);
 }
 
+const char *const sim_call_names[] = {"sync",     "write",   "rename", "create", "remove",
+                                      "truncate", "connect", "accept", "start",  NULL};
+
+bool sim_fault_can_be_tied(uint32_t kind)
+{
+    return !(sim_fault_infos[kind].flags & SIM_FAULT_OF_NOTHING) && kind != SIM_FAULT_SCALE &&
+           kind != SIM_FAULT_JOIN;
+}
+
 const char *sim_fault_kind_name(uint32_t kind)
 {
     return kind < SIM_FAULT_KIND_COUNT ? sim_fault_infos[kind].name : "unknown";

@@ -235,6 +235,30 @@ struct sim_condition {
     int64_t wanted;
 };
 
+enum sim_call_kind {
+    SIM_CALL_SYNC,
+    SIM_CALL_WRITE,
+    SIM_CALL_RENAME,
+    SIM_CALL_CREATE,
+    SIM_CALL_REMOVE,
+    SIM_CALL_TRUNCATE,
+    SIM_CALL_CONNECT,
+    SIM_CALL_ACCEPT,
+    SIM_CALL_START,
+    SIM_CALL_KIND_COUNT
+};
+
+/* After its time and its condition, the fault waits until one of its targets makes a call. It then
+ * strikes only that node. */
+struct sim_tie {
+    bool present;
+    bool after;              /* Else before the call. */
+    uint32_t call;           /* enum sim_call_kind */
+    uint32_t skip;           /* So many matching calls pass first. */
+    char file[SIM_NAME_MAX]; /* A pattern for the call's path; "": any. */
+};
+extern const char *const sim_call_names[]; /* By enum sim_call_kind; NULL-terminated. */
+
 struct sim_fault {
     uint32_t kind; /* enum sim_fault_kind */
     uint64_t at_ns;
@@ -252,6 +276,7 @@ struct sim_fault {
 #define ARGUMENT(type, member, ...) type member;
 #define CHANGE ARGUMENT
 #include "sim/fault/faults.def"
+    struct sim_tie tie;
 };
 
 /* Faults drawn at random before a run, family by family. Each family has a stream of its
@@ -429,6 +454,8 @@ int64_t sim_leader_value(const struct sim_node_kind *kind);
 
 /* Can a fault of this kind be undone (`for_ns`, heal)? */
 bool sim_fault_can_end(uint32_t kind);
+/* Can it be tied to a call? It must act on single nodes that are running. */
+bool sim_fault_can_be_tied(uint32_t kind);
 
 /* The defaults of a host and of a link. A host costs no cpu time, has a perfect clock, and syncs
  * its disk in 1 ms; a link adds nothing to the delay between zones. */

@@ -297,6 +297,11 @@ static const char *faults_problem(const struct sim_plan *plan, uint32_t servers)
         if (!fault_detail_is_good(plan, servers, f)) {
             return "a fault's kind or one of its values is invalid";
         }
+        if (f->tie.present &&
+            (f->tie.call >= SIM_CALL_KIND_COUNT || !sim_fault_can_be_tied(f->kind) ||
+             !memchr(f->tie.file, '\0', sizeof f->tie.file))) {
+            return "a fault is tied to a call that it cannot wait for";
+        }
         if (!condition_is_good(&f->when)) {
             return "a fault waits for a fact that no node publishes";
         }

@@ -2,12 +2,14 @@
  * the two cannot differ:
  *
  *     "FALPLAN" version | sizes and times | zones | groups | nodes | workloads | script | links |
- *     administrators | faults | swarm | fates | texts
+ *     administrators | faults | swarm | fates | texts | ties
  *
- * A distribution has only the parts it uses. */
+ * Format 14 adds the ties of faults; a plan without any is written in format 13. A distribution has
+ * only the parts it uses. */
 #include "sim/plan/plan_io_internal.h"
 
 #define MAGIC UINT64_C(0x0d4e414c504c4146) /* "FALPLAN", version 13 */
+#define MAGIC_14 UINT64_C(0x0e4e414c504c4146)
 #define MAGIC_4 UINT64_C(0x044e414c504c4146)
 
 void sim_io_dist(struct sim_codec *c, struct sim_dist *dist)
@@ -350,15 +352,39 @@ static void io_texts(struct sim_codec *c, struct sim_plan *plan)
     }
 }
 
+static void io_ties(struct sim_codec *c, struct sim_plan *plan)
+{
+    for (uint32_t i = 0; i < plan->fault_count && c->status == SIM_OK; i++) {
+        struct sim_tie *tie = &plan->faults[i].tie;
+        sim_codec_bool(c, &tie->present);
+        if (tie->present) {
+            sim_codec_bool(c, &tie->after);
+            sim_codec_u32(c, &tie->call);
+            sim_codec_u32(c, &tie->skip);
+            sim_codec_name(c, tie->file);
+        }
+    }
+}
+
+static uint64_t magic_of(const struct sim_plan *plan)
+{
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        if (plan->faults[i].tie.present) {
+            return MAGIC_14;
+        }
+    }
+    return MAGIC;
+}
+
 static void io_plan(struct sim_codec *c, struct sim_plan *plan)
 {
-    uint64_t magic = MAGIC;
+    uint64_t magic = magic_of(plan);
     sim_codec_u64(c, &magic);
     if (magic == MAGIC_4) {
         sim_io_read_format_4(c, plan);
         return;
     }
-    if (magic != MAGIC) {
+    if (magic != MAGIC && magic != MAGIC_14) {
         sim_codec_fail(c, SIM_EINVAL);
     }
     sim_io_sizes(c, plan);
@@ -366,6 +392,12 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
     io_members(c, plan);
     io_rules(c, plan);
     io_texts(c, plan);
+    if (magic == MAGIC_14) {
+        io_ties(c, plan);
+    }
+    if (c->status == SIM_OK && magic != magic_of(plan)) {
+        sim_codec_fail(c, SIM_EINVAL); /* Each plan has one form. */
+    }
 }
 
 size_t sim_plan_write(const struct sim_plan *plan, uint8_t *bytes, size_t capacity_bytes)

@@ -257,6 +257,7 @@ enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64
                                       struct sim_label label)
 {
     struct sim_world *world = env->world;
+    sim_faults_call(env, SIM_CALL_WRITE, false, file);
     const enum sim_status status =
         sim_disk_do_write(env->disk, file, position, data, size_bytes, padding_bytes, label);
     if (status == SIM_ENOMEM) {
@@ -269,27 +270,33 @@ enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64
     }
     sim_world_record(world, SIM_REC_WRITE, env->id, SIM_NOBODY, file, size_bytes + padding_bytes,
                      position, sim_trace_fold(label.a, label.b));
+    sim_faults_call(env, SIM_CALL_WRITE, true, file);
     return SIM_OK;
 }
 
 void sim_disk_truncate(struct sim_env *env, uint32_t file, uint64_t from)
 {
+    sim_faults_call(env, SIM_CALL_TRUNCATE, false, file);
     if (sim_disk_do_truncate(env->disk, file, from) != SIM_OK) {
         env->world->out_of_memory = true;
     }
+    sim_faults_call(env, SIM_CALL_TRUNCATE, true, file);
 }
 
 void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before)
 {
+    sim_faults_call(env, SIM_CALL_REMOVE, false, file);
     if (sim_disk_do_discard(env->disk, file, before) != SIM_OK) {
         env->world->out_of_memory = true;
     }
+    sim_faults_call(env, SIM_CALL_REMOVE, true, file);
 }
 
 void sim_disk_sync(struct sim_env *env, uint64_t token)
 {
     struct sim_world *world = env->world;
     uint64_t done_ns;
+    sim_faults_call(env, SIM_CALL_SYNC, false, SIM_NOBODY);
     if (sim_disk_begin_sync(env->disk, world->now_ns, token, &done_ns) != SIM_OK) {
         world->out_of_memory = true;
         return;

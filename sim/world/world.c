@@ -257,6 +257,7 @@ static void world_end(struct sim_world *world)
     if (world->phase >= 1) {
         judge_progress(world);
     }
+    sim_faults_finish(world);
     sim_clients_finish(world);
     sim_checks_finish(world);
     world->ended = true;
@@ -434,6 +435,9 @@ static enum sim_stop run(struct sim_world *world, uint64_t until_ns, bool one_pi
         world->now_ns = event.time_ns;
         world->steps++;
         handle(world, &event);
+        if (SIM_UNLIKELY(world->faults_due)) {
+            sim_faults_strike(world);
+        }
         if (SIM_UNLIKELY(world->out_of_memory || world->trace.full)) {
             world->out_of_memory = true;
             return SIM_STOP_MEMORY;

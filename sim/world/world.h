@@ -111,6 +111,7 @@ struct sim_fault_at_hand {
     const uint32_t *places; /* By node. Random partitions: the half, 0 or 1, or the position in the
                              * ring; SIM_NOBODY: not in the group. Isolation: nodes with equal
                              * places reach each other. Else NULL. */
+    const char *file;       /* Of the call that the fault is tied to; "": none. */
 };
 #define SIM_PLACE_BRIDGE 2 /* The node that reaches both halves. */
 

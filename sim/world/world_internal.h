@@ -252,6 +252,7 @@ struct sim_world {
     uint8_t transport;     /* Its enum sim_transport, if the sender chose one. */
     bool ended;
     bool out_of_memory;
+    bool faults_due; /* Faults tied to calls strike when this step ends. */
     bool failed;
     bool too_many_events;
     bool cut_short;            /* A limit, or a node's failure that no check reports. */
@@ -276,6 +277,8 @@ struct sim_world {
     struct sim_fault *faults;         /* The plan's and the drawn ones. */
     struct sim_fault_run *fault_runs; /* One for each. */
     size_t fault_count;
+    uint32_t awaited_calls; /* Faults that wait for a call. */
+    uint32_t holds;         /* Active faults that hold messages. */
     /* client*.c */
     struct sim_client *clients; /* By node number - server_count. */
     struct sim_workload_state *workloads;
@@ -432,6 +435,19 @@ void sim_net_refresh_link(struct sim_world *world, uint32_t from, uint32_t to);
 enum sim_status sim_faults_init(struct sim_world *world); /* Draws the swarm, schedules all. */
 void sim_faults_event(struct sim_world *world, const struct sim_pending *event);
 void sim_faults_fact(struct sim_world *world, uint32_t node, uint32_t fact, int64_t value);
+/* A model makes a call; `file` is SIM_NOBODY if it has none. */
+void sim_faults_model_call(struct sim_env *env, enum sim_call_kind kind, bool after, uint32_t file);
+static inline void sim_faults_call(struct sim_env *env, enum sim_call_kind kind, bool after,
+                                   uint32_t file)
+{
+    if (SIM_UNLIKELY(env->world->awaited_calls)) {
+        sim_faults_model_call(env, kind, after, file);
+    }
+}
+void sim_faults_strike(struct sim_world *world); /* Begin the faults that are due. */
+void sim_faults_finish(struct sim_world *world); /* Note the tied faults that never struck. */
+/* Keep an arriving message, if its link is held. */
+bool sim_faults_hold(struct sim_world *world, struct sim_message *m);
 /* Overlay every link change in force on the knobs of a link (called by net_link.c). False, with
  * nothing written to `knobs`, if there is none. */
 bool sim_faults_overlay(const struct sim_world *world, uint32_t from, uint32_t to,

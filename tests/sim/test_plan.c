@@ -47,7 +47,7 @@ Test(plan, begins_with_its_name_and_version)
     load_full(&s);
     size_t size;
     uint8_t *bytes = plan_bytes(&s.plan, &size);
-    cr_expect_eq(memcmp(bytes, "FALPLAN\15", 8), 0);
+    cr_expect_eq(memcmp(bytes, "FALPLAN\16", 8), 0, "it has tied faults");
     cr_expect_eq(sim_get64(bytes + 8), 20 * SIM_S, "then the duration");
     bytes[7] = 2;
     struct sim_plan plan;

@@ -73,6 +73,85 @@ static void load_condition(struct load *l, const struct json_at *at, struct sim_
     load_fact_value(l, is.json ? &is : &at_least, &when->kind->facts[when->fact], &when->wanted);
 }
 
+/* ---- Calls ------------------------------------------------------------------------------- */
+
+static void load_tie(struct load *l, const struct json_at *at, struct sim_tie *tie)
+{
+    const struct json_at before = json_member(at, "before");
+    const struct json_at after = json_member(at, "after");
+    const struct json_at file = json_member(at, "file");
+    const struct json_at skip = json_member(at, "skip");
+    const char *pattern = "";
+    uint64_t count = 0;
+    if (before.json && after.json) {
+        load_error_key(l, &after, "a fault has either \"before\" or \"after\"");
+        return;
+    }
+    if (!before.json && !after.json) {
+        if (file.json || skip.json) {
+            load_error_key(l, file.json ? &file : &skip, "this needs \"before\" or \"after\"");
+        }
+        return;
+    }
+    tie->after = after.json != NULL;
+    tie->present =
+        load_choice(l, tie->after ? &after : &before, "call", sim_call_names, &tie->call);
+    if (file.json && load_text(l, &file, &pattern) &&
+        (!*pattern || strlen(pattern) >= sizeof tie->file)) {
+        load_error(l, &file, "a pattern has 1 to %d characters", SIM_NAME_MAX - 1);
+    }
+    if (file.json && tie->call >= SIM_CALL_CONNECT) {
+        load_error_key(l, &file, "the call %s has no file", sim_call_names[tie->call]);
+    }
+    (void)snprintf(tie->file, sizeof tie->file, "%s", pattern);
+    load_key_count(l, at, "skip", 0, UINT32_MAX, &count);
+    tie->skip = (uint32_t)count;
+}
+
+/* A model among the fault's targets; NULL if there is none. With `only`, NULL as well if a real
+ * program is among them. */
+static const struct sim_node_kind *model_among(const struct load *l, const struct sim_fault *fault,
+                                               bool only)
+{
+    const struct sim_node_kind *model = NULL;
+    for (uint32_t i = 0; i < l->server_count; i++) {
+        const struct sim_node_kind *kind = l->plan->nodes[i].kind;
+        if (kind && load_may_hold(l, &fault->targets, i)) {
+            if (kind->stopped && only) {
+                return NULL;
+            }
+            model = kind->stopped ? model : kind;
+        }
+    }
+    return model;
+}
+
+/* Refuse what can never happen: models have no threads, and make only some calls. */
+static void check_possible(struct load *l, const struct json_at *at, const struct json_at *action,
+                           const struct sim_fault *fault)
+{
+    const struct sim_tie *tie = &fault->tie;
+    const struct json_at call = json_member(at, tie->after ? "after" : "before");
+    const struct json_at file = json_member(at, "file");
+    const uint32_t real_calls = 1u << SIM_CALL_RENAME | 1u << SIM_CALL_CREATE |
+                                1u << SIM_CALL_CONNECT | 1u << SIM_CALL_ACCEPT;
+    const struct sim_node_kind *model = model_among(l, fault, fault->kind != SIM_FAULT_STARVE);
+    if (fault->kind == SIM_FAULT_STARVE && model) {
+        load_error(l, action, "nodes of kind %s have no threads; use \"pause\"", model->name);
+    } else if (!tie->present) {
+        return;
+    } else if (!sim_fault_can_be_tied(fault->kind)) {
+        load_error_key(l, &call, "%s cannot be tied to a call", action->key);
+    } else if (model && (real_calls >> tie->call & 1)) {
+        load_error(l, &call,
+                   "nodes of kind %s never make this call; expected sync, write, truncate, remove "
+                   "or start",
+                   model->name);
+    } else if (model && file.json && tie->call == SIM_CALL_SYNC) {
+        load_error_key(l, &file, "a sync of kind %s covers all files", model->name);
+    }
+}
+
 /* ---- Times ------------------------------------------------------------------------------- */
 
 static void load_begin(struct load *l, const struct json_at *at, struct sim_fault *fault)
@@ -82,6 +161,7 @@ static void load_begin(struct load *l, const struct json_at *at, struct sim_faul
     if (when.json) {
         load_condition(l, &when, &fault->when);
     }
+    load_tie(l, at, &fault->tie);
     if (!begin.json) {
         if (!when.json) {
             load_error(l, at, "\"at\" (a time) or \"when\" (a condition) is missing");
@@ -172,6 +252,7 @@ static void load_fault(struct load *l, const struct json_at *at)
     if (!action.load(l, &value, &fault)) {
         return;
     }
+    check_possible(l, at, &value, &fault);
     const struct json_at length = json_member(at, "for");
     if (length.json && !sim_fault_can_end(fault.kind)) {
         load_error_key(l, &length, "\"for\" has no meaning here: %s cannot be undone", action.key);

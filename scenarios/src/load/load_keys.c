@@ -155,6 +155,20 @@ static const struct sim_knob step_keys[] = {
 static const struct sim_knob fault_keys[] = {
     KEY("at", "duration", "When the fault begins. With \"when\": the earliest time."),
     KEY("when", "condition", "Waits until a node publishes a fact; see `fallacy list nodes KIND`."),
+    {.type = SIM_KNOB_CHOICE,
+     .name = "before",
+     .choices = sim_call_names,
+     .summary = SIM_KNOB_SUMMARY(
+         "Waits until a selected node is about to make this call, and strikes that node.")},
+    {.type = SIM_KNOB_CHOICE,
+     .name = "after",
+     .choices = sim_call_names,
+     .summary = SIM_KNOB_SUMMARY(
+         "Waits until a selected node has made this call, and strikes that node.")},
+    KEY("file", "text",
+        "With \"before\" or \"after\": a pattern for the call's file, such as \"*.wal\"."),
+    COUNT("skip", 0, UINT32_MAX, 0,
+          "With \"before\" or \"after\": how many such calls pass first."),
     KEY("for", "positive_duration", "How long the fault lasts. Default: it is not undone."),
     KEY("every", "positive_duration",
         "Repeats the fault at this interval, which must be longer than \"for\"."),

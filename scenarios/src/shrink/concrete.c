@@ -61,6 +61,7 @@ static bool play_division(struct shrink *s, const struct sim_fault *faults, uint
         struct sim_fault *f = &stage.faults[fault];
         f->at_ns = 0;
         f->when.present = false;
+        f->tie.present = false;
         f->for_ns = 1;
         f->every_ns = 2;
         f->times = number;
@@ -199,6 +200,11 @@ static void append_begin(struct list *list, const struct sim_record *records, si
                          size_t end, const struct sim_fault *fault)
 {
     struct sim_fault f = *fault;
+    if (f.tie.skip > 0 && !f.when.present && f.every_ns == 0) {
+        append(list, &f); /* Several calls may have the same time: only the count names this one. */
+        return;
+    }
+    f.tie.skip = 0;
     f.at_ns = records[first].time_ns;
     f.when = (struct sim_condition){.present = false};
     f.every_ns = 0;
@@ -241,6 +247,7 @@ static bool collect(struct list *list, const struct shrink_watch *watch,
             struct sim_fault like = *f;
             like.at_ns = r->time_ns;
             like.when.present = false;
+            like.tie = (struct sim_tie){.present = false};
             like.every_ns = 0;
             like.times = 0;
             good = cuts.count <= 64 &&

@@ -24,6 +24,15 @@ static bool try_endless(struct shrink *s, uint32_t index)
     return try_fault(s, index, &f);
 }
 
+/* Let a fault begin at its time, if it need not wait for a call. */
+static bool try_untied(struct shrink *s, uint32_t index)
+{
+    struct sim_fault f = s->best.faults[index];
+    const bool tied = f.tie.present;
+    f.tie = (struct sim_tie){.present = false};
+    return tied && try_fault(s, index, &f);
+}
+
 /* One selector less, from the last on. */
 static bool try_fewer(struct shrink *s, uint32_t index, bool peers)
 {
@@ -121,6 +130,7 @@ bool shrink_faults(struct shrink *s)
     bool smaller = shrink_ddmin(s, SHRINK_FAULTS);
     for (uint32_t i = 0; i < s->best.fault_count && !shrink_is_over(s); i++) {
         smaller = try_endless(s, i) || smaller;
+        smaller = try_untied(s, i) || smaller;
         smaller = try_fewer(s, i, false) || smaller;
         smaller = try_fewer(s, i, true) || smaller;
         smaller = try_fewer_knobs(s, i) || smaller;

@@ -122,8 +122,8 @@ static bool links_into_topology(struct sim_plan *plan)
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault f = plan->faults[i];
         if (f.kind != SIM_FAULT_LINK || f.at_ns || f.for_ns || f.every_ns || f.when.present ||
-            f.peers.count == 0 || shrink_moves(&f.targets) || shrink_moves(&f.peers) ||
-            plan->link_count == SIM_LINK_RULES_MAX) {
+            f.tie.present || f.peers.count == 0 || shrink_moves(&f.targets) ||
+            shrink_moves(&f.peers) || plan->link_count == SIM_LINK_RULES_MAX) {
             continue;
         }
         struct sim_link_rule *links =

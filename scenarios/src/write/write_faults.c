@@ -41,6 +41,16 @@ static void write_when(struct write *w, cJSON *object, const struct sim_fault *f
     if (f->when.present) {
         write_condition(w, object, &f->when);
     }
+    if (!f->tie.present) {
+        return;
+    }
+    write_text(object, f->tie.after ? "after" : "before", sim_call_names[f->tie.call]);
+    if (f->tie.file[0]) {
+        write_text(object, "file", f->tie.file);
+    }
+    if (f->tie.skip) {
+        write_count(object, "skip", f->tie.skip);
+    }
 }
 
 static void write_repeats(cJSON *object, const struct sim_fault *f)
