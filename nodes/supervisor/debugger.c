@@ -237,7 +237,7 @@ static const char *answer(const char *packet)
 static void serve(void)
 {
     static const char auxv[] = "qXfer:auxv:read::";
-    char packet[PACKET_BYTES];
+    char packet[PACKET_BYTES] = "";
     while (receive_packet(packet) && packet[0] != 'k') {
         if (begins(packet, "vCont;")) {
             const char *thread = strchr(packet, ':');

@@ -28,6 +28,7 @@ if supervises
     'calls/sockets.c',
     'calls/system.c',
     'calls/table.c',
+    'calls/ties.c',
     'calls/time.c',
     'calls/timers.c',
     'debugger.c',

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "nodes/supervisor/debugger.h"
+#include "sim/host/calls.h"
 
 #define SLICE_NS (100 * SIM_US)
 #define CALL_NS (2 * SIM_US)
@@ -181,10 +182,27 @@ static struct thread *choose(struct machine *m)
     return NULL;
 }
 
+/* A fault `starve` holds back the thread whose call it was tied to, or else the next thread of the
+ * first program that would run. Returns whether that is `next`. */
+static bool starve(struct machine *m, struct thread *next)
+{
+    if (!sim_is_starved(m->env)) {
+        m->changed |= m->starved != NULL;
+        m->starved = NULL;
+    } else if (!m->starved && next && next->process->program == 0) {
+        m->starved = next;
+    }
+    return next && next == m->starved;
+}
+
 /* Returns when the machine wants to run again. */
 static uint64_t run_slice(struct machine *m)
 {
     const uint64_t end_ns = node_ns(m) + SLICE_NS;
+    if (!m->stops) {
+        (void)starve(m, m->struck);
+        m->struck = NULL;
+    }
     while (!m->failed && !m->stops) {
         const uint64_t next_ns = wake_threads(m);
         processes_sweep(m);
@@ -198,6 +216,9 @@ static uint64_t run_slice(struct machine *m)
         }
         if (!t || now_ns(m) >= end_ns) {
             break;
+        }
+        if (starve(m, t)) {
+            continue;
         }
         const uint32_t program = t->process->program;
         m->last = t;

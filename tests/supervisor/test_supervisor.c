@@ -286,6 +286,52 @@ Test(supervisor, changes_reach_the_real_file_system_only_in_open_folders)
     free(left);
 }
 
+/* ---- Faults that are tied to a call ------------------------------------------------------------
+ */
+
+static void tie(enum sim_fault_kind kind, bool after, enum sim_call_kind call, const char *file)
+{
+    stage.plan.fault_count = 0;
+    struct sim_fault *fault = stage_fault(&stage, kind, 0, 0, SIM_S);
+    fault->tie = (struct sim_tie){.present = true, .after = after, .call = call};
+    (void)snprintf(fault->tie.file, sizeof fault->tie.file, "%s", file);
+    rig_run(&stage, 1);
+}
+
+Test(supervisor, a_kill_strikes_exactly_between_two_calls)
+{
+    rig_plan(&stage, 1);
+    rig_commands[0] = "cd /data; if [ $(date +%S) = 00 ]; then echo 1 >a.log; echo 2 >b.tmp; "
+                      "sync b.tmp; mv b.tmp b; rm a.log; fi; wc -c * | tr -s ' \\n' ' '; echo .";
+    tie(SIM_FAULT_KILL, true, SIM_CALL_CREATE, "*.tmp");
+    EXPECT_OUTPUT(0, "2 a.log 0 b.tmp 2 total .\n" ENDED);
+    tie(SIM_FAULT_KILL, false, SIM_CALL_WRITE, "");
+    EXPECT_OUTPUT(0, "0 a.log .\n" ENDED);
+    tie(SIM_FAULT_KILL, false, SIM_CALL_RENAME, "/data/b");
+    EXPECT_OUTPUT(0, "2 a.log 2 b.tmp 4 total .\n" ENDED);
+    tie(SIM_FAULT_KILL, true, SIM_CALL_RENAME, "");
+    EXPECT_OUTPUT(0, "2 a.log 2 b 4 total .\n" ENDED);
+    tie(SIM_FAULT_CRASH, true, SIM_CALL_SYNC, "");
+    EXPECT_OUTPUT(0, "2 b.tmp .\n" ENDED);
+    tie(SIM_FAULT_KILL, true, SIM_CALL_REMOVE, "*.other");
+    EXPECT_OUTPUT(0, "2 b .\n" ENDED);
+}
+
+Test(supervisor, starving_holds_back_one_thread)
+{
+    rig_plan(&stage, 1);
+    rig_commands[0] = "(echo x >/data/a; echo writer) & sleep 0.5; echo sleeper; wait";
+    tie(SIM_FAULT_STARVE, false, SIM_CALL_WRITE, "*/a");
+    EXPECT_OUTPUT(0, "sleeper\nwriter\n" ENDED);
+    tie(SIM_FAULT_STARVE, false, SIM_CALL_WRITE, "*/b");
+    EXPECT_OUTPUT(0, "writer\nsleeper\n" ENDED);
+    rig_commands[0] = PROBE " two_tickers";
+    stage.plan.fault_count = 0;
+    (void)stage_fault(&stage, SIM_FAULT_STARVE, 0, SIM_S, 510 * SIM_MS);
+    rig_run(&stage, 1);
+    EXPECT_OUTPUT(0, "late by 500 ms\n");
+}
+
 /* ---- The network -------------------------------------------------------------------------------
  */
 

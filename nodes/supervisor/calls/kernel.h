@@ -149,6 +149,7 @@ enum wait {
     WAIT_ENDED, /* Also a first thread, which must stay until its process ends. */
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): ordered by topic; there are few. */
 struct thread {
     struct machine *machine;
     struct process *process;
@@ -180,6 +181,7 @@ struct thread {
     struct inode *synced; /* Held. */
     long result;          /* Of a call that waits for its sync or its child. */
     uint64_t awaited_signals;
+    char *created;      /* The path of the file that it creates, if a fault may wait for that. */
     bool mask_replaced; /* For this call; `usual_mask` returns afterwards. */
     uint64_t usual_mask;
 };
@@ -207,6 +209,7 @@ struct machine {
     struct thread **threads; /* In the order of their creation. */
     uint32_t thread_count;
     struct thread *last;    /* That ran. */
+    struct thread *struck;  /* Its call has just made a fault due. */
     struct thread *starved; /* By a fault. */
     int ids;
     uint32_t numbers; /* Of files and memories. */
@@ -321,6 +324,10 @@ long transfer_give(struct thread *t, const struct transfer *transfer, const void
                    size_t size_bytes);
 
 /* ---- Other families ------------------------------------------------------------------------ */
+
+/* ties.c. True: a fault strikes before the call. */
+bool ties_before(struct thread *t);
+void ties_after(struct thread *t, long result);
 
 /* time.c. These return false for an invalid value. */
 bool time_get(const struct thread *t, uint64_t address, uint64_t *ns);

@@ -150,6 +150,7 @@ void processes_sweep(struct machine *m)
             continue;
         }
         m->last = m->last == t ? NULL : m->last;
+        m->struck = m->struck == t ? NULL : m->struck;
         m->starved = m->starved == t ? NULL : m->starved;
         free(t->polled);
         free(t->pending.details);

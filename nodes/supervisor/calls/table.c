@@ -65,12 +65,15 @@ void call_release(struct thread *t)
     }
     disk_drop(t->machine->disk, t->synced);
     t->synced = NULL;
+    free(t->created);
+    t->created = NULL;
     t->deadline_ns = SIM_NEVER;
 }
 
 void call_finish(struct thread *t, long result)
 {
     trace(t, result);
+    ties_after(t, result);
     call_release(t);
     guest_return(&t->guest, result);
     t->wait = WAIT_NONE;
@@ -120,12 +123,18 @@ void call_begin(struct thread *t)
     if (t->call != SYS_sched_yield && t->call != SYS_clock_gettime) {
         t->spins = 0;
     }
+    if (ties_before(t)) {
+        t->wait = WAIT_FAULT;
+        t->deadline_ns = now_ns(t->machine);
+        return;
+    }
     handle(t);
 }
 
 void call_retry(struct thread *t)
 {
     t->again = t->wait != WAIT_FAULT;
+    t->deadline_ns = t->again ? t->deadline_ns : SIM_NEVER;
     handle(t);
 }
 

@@ -188,7 +188,9 @@ static long splice_link(char path[PATH_MAX], const char *target, const char *res
         return -ENAMETOOLONG;
     }
     memmove(path + target_bytes, rest, rest_bytes);
-    memmove(path, target, target_bytes);
+    for (size_t i = 0; i < target_bytes; i++) {
+        path[i] = target[i];
+    }
     return target_bytes ? 0 : -ENOENT;
 }
 
