@@ -123,6 +123,20 @@ def test_terminate_is_no_crash():
     assert verdicts["crash_free"] == verdicts["starts_again"] == "holds", verdicts
 
 
+def test_the_sync_of_a_new_file_commits_earlier_renames():
+    """ZooKeeper relies on this for its two epoch files."""
+    Path("epochs.py").write_text(
+        "import os, socket, time\nprint('files:', *sorted(os.listdir()), flush=True)\n"
+        "for name in 'ab':\n    os.fsync(os.open(name + '.tmp', os.O_CREAT | os.O_WRONLY))\n"
+        "    os.rename(name + '.tmp', name)\n"
+        "listener = socket.create_server(('', 1))\ntime.sleep(100)\n")
+    file = scenario({"command": "/usr/bin/python3 -S {product}/epochs.py"}, faults=POWER_CUT)
+    for survive_any, files in (("false", "files: a b.tmp"), ("true", "files: a.tmp b.tmp")):
+        run(file, "--out", "r.db", "--level", "trace",
+            "--set", f'nodes[0].host={{"disk": {{"survive_any": {survive_any}}}}}')
+        assert log_lines("r.db")[-1] == files, log_lines("r.db")
+
+
 def test_a_write_in_doubt_is_not_repeated():
     result = run(toy("drops_answers"), "--out", "r.db", "--level", "trace")
     writes = [line for line in log_lines("r.db") if line.startswith("write ")]

@@ -10,6 +10,7 @@
  * 3. A rename is atomic. If it replaces a file, the new file's bytes are durable before it is.
  * 4. Only whole sectors of 512 bytes survive of a torn write.
  * 5. A failed sync forgets its changes: they stay visible, but no later sync covers them.
+ * 6. A rename is durable once a later change of any name is, unless the knob `survive_any` is set.
  *
  * Functions that can fail return 0 or -errno. */
 #ifndef NODES_SUPERVISOR_DISK_DISK_H
