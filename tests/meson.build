@@ -127,6 +127,7 @@ if not get_option('core_only')
     'kafka/zookeeper': [cli_dep],
     'plugins/maelstrom': [cli_dep],
     'plugins/process': [cli_dep],
+    'servers/etcd_checks': [nodes_dep, support_dep],
     'raft/bugs': [cli_dep],
     'raft/election_figures': [cli_dep],
     'raft/libraft': [with_libraft_dep],

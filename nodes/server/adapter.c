@@ -20,10 +20,11 @@ static const cJSON *member(const cJSON *object, const char *key)
 }
 
 /* Deletes `body`. */
-static void tell(struct server *server, const struct sim_env *env, uint32_t client, cJSON *body)
+static void tell(struct server *server, struct sim_env *env, uint32_t client, cJSON *body)
 {
     char head[80];
     (void)cJSON_AddNumberToObject(body, "msg_id", (double)++server->last_id);
+    sim_observe(env, SIM_NOBODY, &(struct server_observation){SERVER_REQUEST, .body = body});
     const int length =
         snprintf(head, sizeof head, "{\"src\":\"c%u\",\"dest\":\"n%u\",\"body\":", client,
                  server_place(env) + 1);

@@ -22,6 +22,7 @@ enum server_news {
     SERVER_BOOTED,       /* `again` tells a restart from the first boot. */
     SERVER_STARTED,      /* It has recovered its data and works. */
     SERVER_START_FAILED, /* It ended before that, after a restart; `text` says how. */
+    SERVER_REQUEST,      /* The adapter is about to get a message with this `body`. */
     SERVER_MESSAGE,      /* The adapter wrote a message with this `body`, a reply or not. */
 };
 
@@ -32,6 +33,8 @@ struct server_observation {
     const char *text;
     const cJSON *body;
 };
+
+extern const struct server_extension etcd_extension;
 
 /* NULL if there is none of this name. */
 const struct server_extension *server_extension_find(const char *name);

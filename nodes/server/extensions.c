@@ -35,7 +35,7 @@ static const struct server_extension log_extension = {
     .answer = log_answer,
 };
 
-static const struct server_extension *const extensions[] = {&log_extension, NULL};
+static const struct server_extension *const extensions[] = {&etcd_extension, &log_extension, NULL};
 
 const struct server_extension *server_extension_find(const char *name)
 {

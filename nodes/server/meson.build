@@ -2,6 +2,10 @@ if not get_option('core_only') # Nothing but Linux on the machine itself has pro
   nodes_kinds += ['server']
   nodes_sources += files(
     'adapter.c',
+    'etcd/etcd.c',
+    'etcd/leases.c',
+    'etcd/revisions.c',
+    'etcd/watches.c',
     'extensions.c',
     'log_lines.c',
     'lost_writes.c',

@@ -6,10 +6,10 @@ Field numbers are those of etcd's api/etcdserverpb/rpc.proto and api/mvccpb/kv.p
 
 from __future__ import annotations
 
-from etcd_grpc import Grpc, Message, decode, field
+from etcd_api import OPERATIONS, etcd
+from etcd_grpc import Message, decode, field
 from fallacy_adapter import Body, Mismatch, Unsupported, options, serve
 
-etcd = Grpc("127.0.0.1", 2379)
 SERIALIZABLE = {"linearizable": b"", "serializable": field(7, 1)}[options().get("reads", "linearizable")]
 
 
@@ -69,6 +69,8 @@ async def transact(parts: list[list[object]], register_reads: list[int]) -> list
 
 
 async def handle(request: Body) -> Body:
+    if request["type"] in OPERATIONS:
+        return await OPERATIONS[request["type"]](request)
     if request["type"] == "read":
         return {"value": register_in(await etcd.call("KV/Range", get_register(request["key"])))}
     if request["type"] == "txn":

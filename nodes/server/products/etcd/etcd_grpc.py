@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import struct
+from collections.abc import Callable
 from typing import Any
 
 from fallacy_adapter import Connection, InDoubt
@@ -12,6 +13,7 @@ Message = dict[int, list[Any]]  # The values of each field: numbers or bytes.
 DATA, HEADERS, RESET, SETTINGS, PING, GO_AWAY, WINDOW_UPDATE = 0, 1, 3, 4, 6, 7, 8
 END_STREAM = ACK = 1
 END_HEADERS = 4
+CANCEL = 8
 WINDOW = 1 << 30
 # gRPC estimates the bandwidth with this ping after every request, unless the last one is unanswered.
 BANDWIDTH_PING = bytes([2, 4, 16, 16, 9, 14, 7, 7])
@@ -107,6 +109,10 @@ def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
     return struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload
 
 
+def data_frame(flags: int, stream: int, message: bytes) -> bytes:
+    return frame(DATA, flags, stream, struct.pack(">BI", 0, len(message)) + message)
+
+
 def literal(text: str) -> bytes:
     return bytes([len(text)]) + text.encode()
 
@@ -120,21 +126,46 @@ class Grpc(Connection):
         self.stream = -1
         self.received = 0
         self.bodies: dict[int, bytes] = {}
+        self.streams: dict[int, Callable[[Message], None]] = {}
         no_table_and_wide_window = struct.pack(">HIHI", 1, 0, 4, WINDOW)
         self.send(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, no_table_and_wide_window)
                   + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", WINDOW)))
 
-    async def call(self, method: str, message: bytes) -> Message:
-        """A call with one request and one response, such as "KV/Put"."""
-        await self.open()
+    def begin(self, method: str) -> bytes:
         self.stream += 2
         # POST, http, :path, :authority and content-type, by their numbers in the static table.
         headers = (b"\x83\x86\x04" + literal("/etcdserverpb." + method) + b"\x01" + literal("etcd")
                    + b"\x0f\x10" + literal("application/grpc"))
-        body = await self.request(
-            self.stream, frame(HEADERS, END_HEADERS, self.stream, headers)
-            + frame(DATA, END_STREAM, self.stream, struct.pack(">BI", 0, len(message)) + message))
+        return frame(HEADERS, END_HEADERS, self.stream, headers)
+
+    async def call(self, method: str, message: bytes) -> Message:
+        """A call with one request and one response, such as "KV/Put"."""
+        await self.open()
+        headers = self.begin(method)
+        body = await self.request(self.stream, headers + data_frame(END_STREAM, self.stream, message))
         return decode(body[5:])
+
+    def open_stream(self, method: str, receive: Callable[[Message], None]) -> int:
+        """A call with many requests and responses, on the open connection."""
+        self.send(self.begin(method))
+        self.streams[self.stream] = receive
+        return self.stream
+
+    def send_on(self, stream: int, message: bytes) -> None:
+        if stream in self.streams:
+            self.send(data_frame(0, stream, message))
+
+    def cancel(self, stream: int) -> None:
+        if self.streams.pop(stream, None):
+            self.send(frame(RESET, 0, stream, struct.pack(">I", CANCEL)))
+
+    def pass_on(self, stream: int) -> None:
+        while stream in self.streams and len(body := self.bodies[stream]) >= 5:
+            end = 5 + int.from_bytes(body[1:5], "big")
+            if len(body) < end:
+                return
+            self.bodies[stream] = body[end:]
+            self.streams[stream](decode(body[5:end]))
 
     def parse(self, data: bytes) -> int:
         end = 9 + int.from_bytes(data[:3], "big")
@@ -145,13 +176,16 @@ class Grpc(Connection):
         if kind == DATA:
             self.bodies[stream] = self.bodies.get(stream, b"") + payload
             self.received += len(payload)
+            self.pass_on(stream)
             if self.received > WINDOW // 2:
                 self.send(frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", self.received)))
                 self.received = 0
         elif kind == HEADERS and flags & END_STREAM:
+            self.streams.pop(stream, None)
             body = self.bodies.pop(stream, None)  # A call that fails has no response.
             self.finish(stream, body or Status(read_headers(payload).get("grpc-message", "")))
         elif kind == RESET:
+            self.streams.pop(stream, None)
             self.bodies.pop(stream, None)
             self.finish(stream, InDoubt("the server reset the stream"))
         elif kind == SETTINGS and not flags & ACK:
