@@ -54,7 +54,10 @@ void catalogue_all(glob_t *found)
     if (glob(pattern, 0, NULL, found) != 0) {
         globfree(found);
         *found = (glob_t){0};
+        return;
     }
+    (void)snprintf(pattern + used, sizeof pattern - used, "/*/*/*.json");
+    (void)glob(pattern, GLOB_APPEND, NULL, found);
 }
 
 /* Is `name` the end of the path, from a slash on, with or without ".json"? */
