@@ -33,6 +33,7 @@ OPTIONAL = {
     "page": (PAGE / "page.html").exists(),
     "tshark": shutil.which("tshark") is not None,
     **{product: (CACHE / "servers" / product / "default").exists() for product in ("etcd", "nats")},
+    "old_etcd": all((CACHE / "servers/etcd" / version).exists() for version in ("3.4.16", "3.4.23")),
 }
 NEVER = {"root", "slurm", "terminal"}
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)

@@ -12,7 +12,11 @@ import subprocess
 import sys
 import tempfile
 import traceback
+from functools import partial
 from pathlib import Path
+
+sys.dont_write_bytecode = True
+import corpus  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(sys.argv[1]).resolve()
@@ -34,10 +38,11 @@ def fallacy(*words, code=0, **environment):
     return json.loads(output) if "--json" in words else output
 
 
-def need(product):
+def need(product, version=None):
     releases = fallacy("servers", "list", "--json")["releases"]
-    if not any(each["product"] == product and each["default"] for each in releases):
-        raise Skip(f"{product} is not in the cache")
+    of_product = [each for each in releases if each["product"] == product]
+    if not any(each["version"] == version if version else each["default"] for each in of_product):
+        raise Skip(f"{product} {version or '(default)'} is not in the cache")
 
 
 def scenario(config, **keys):
@@ -300,6 +305,24 @@ def long_kafka_elects_a_new_leader():
 def long_nats_is_a_product_of_its_own():
     need("nats")
     assert run(ROOT / "docs/examples/nats/leader_killed.json")["metrics"]["operations_ok"] > 100
+
+
+def fails_until_fixed(bug):
+    for is_fixed in (False, True):
+        need(bug.product, bug.settings(is_fixed)["version"])
+    run(toy())  # Skips the test where servers cannot run.
+    seeds = range(1, bug.seeds + 1)
+    assert any(bug.shows_in(bug.run(PROGRAM, seed, is_fixed=False)) for seed in seeds), "no seed fails"
+    for seed in seeds:
+        result = bug.run(PROGRAM, seed, is_fixed=True)
+        assert bug.passes_in(result), result
+
+
+globals().update({f"long_bug_{bug.name}": partial(fails_until_fixed, bug) for bug in corpus.bugs()})
+
+
+def long_every_bug_is_listed():
+    assert {path.stem for path in corpus.FOLDER.glob("*.json")} == {bug.name for bug in corpus.bugs()}
 
 
 def main():
