@@ -136,7 +136,9 @@ static void visit_product(const struct server_product *p, programs_fn visit, voi
         (void)snprintf(what, sizeof what, "the product %s", name);
         visit_place(what, p->folder, visit, context);
     }
-    visit_place("the adapters' library", p->library, visit, context);
+    if (p->library) {
+        visit_place("the adapters' library", p->library, visit, context);
+    }
     visit_command(p->description.command, visit, context);
     visit_command(p->description.adapter, visit, context);
 }

@@ -279,6 +279,18 @@ def test_etcd_transactions_are_strictly_serializable():
     run(scenario({"product": "etcd"}, clients=clients, faults=POWER_CUT, checks=[], expect=expect))
 
 
+def long_etcd_keeps_the_guarantees_of_its_api():
+    need("etcd", "3.6.17")
+    verdicts = run(ROOT / "scenarios/servers/swarm_etcd_api.json", "--set", 'nodes[0].config.version="3.6.17"')
+    own = [name for name in verdicts["verdicts"] if name.startswith(("revisions_", "watch_", "leases_"))]
+    assert [verdicts["verdicts"][name] for name in own] == ["holds"] * 10, verdicts
+
+
+def long_a_deposed_etcd_leader_renews_a_lease():
+    need("etcd", "3.6.17")
+    run(ROOT / "scenarios/servers/etcd_deposed_leader_renews.json")
+
+
 def long_etcd_swarm():
     need("etcd")
     fallacy("sweep", ROOT / "scenarios/servers/swarm_etcd.json", "--trust", "--seeds", "1..6", "--jobs", 1)

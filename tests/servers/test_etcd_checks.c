@@ -91,38 +91,38 @@ static void expect(const char *letters, const char *const *lines)
 
 Test(etcd_checks, are_vacuous_without_requests)
 {
-    EXPECT("..........", "!");
+    EXPECT("...........", "!");
 }
 
 Test(etcd_checks, revisions_follow_real_time)
 {
-    EXPECT("h.........", TWO_PUTS);
-    EXPECT("hh........", PUT(1, 1), PUT_OK(1, 1, 2), PUT(2, 1), ASK(3, get), PUT_OK(2, 1, 3),
+    EXPECT("h..........", TWO_PUTS);
+    EXPECT("hh.........", PUT(1, 1), PUT_OK(1, 1, 2), PUT(2, 1), ASK(3, get), PUT_OK(2, 1, 3),
            GET_OK(3, 2, "[1,2,2,1]"));
-    EXPECT("Xh........", TWO_PUTS, ASK(3, get), GET_OK(3, 2, "[1,2,2,1]"));
-    EXPECT("X.........", TWO_PUTS, PUT(3, 2), PUT_OK(3, 2, 3));
-    EXPECT("X.........", PUT(1, 1), PUT(2, 2), PUT_OK(1, 1, 2), PUT_OK(2, 2, 2));
+    EXPECT("Xh.........", TWO_PUTS, ASK(3, get), GET_OK(3, 2, "[1,2,2,1]"));
+    EXPECT("X..........", TWO_PUTS, PUT(3, 2), PUT_OK(3, 2, 3));
+    EXPECT("X..........", PUT(1, 1), PUT(2, 2), PUT_OK(1, 1, 2), PUT_OK(2, 2, 2));
 }
 
 Test(etcd_checks, a_key_has_one_history)
 {
-    EXPECT("hh........", TWO_PUTS, ASK(3, get_past), GET_OK(3, 3, "[1,2,2,1]"));
-    EXPECT("hX........", TWO_PUTS, ASK(3, get), GET_OK(3, 3, "[1,3,2,1]"));
-    EXPECT("hX........", TWO_PUTS, ASK(3, get), GET_OK(3, 3, "[1,3,3,1]"));
-    EXPECT("hX........", TWO_PUTS, ASK(3, get), GET_OK(3, 4, "[1,4,4,77]"));
+    EXPECT("hh.........", TWO_PUTS, ASK(3, get_past), GET_OK(3, 3, "[1,2,2,1]"));
+    EXPECT("hX.........", TWO_PUTS, ASK(3, get), GET_OK(3, 3, "[1,3,2,1]"));
+    EXPECT("hX.........", TWO_PUTS, ASK(3, get), GET_OK(3, 3, "[1,3,3,1]"));
+    EXPECT("hX.........", TWO_PUTS, ASK(3, get), GET_OK(3, 4, "[1,4,4,77]"));
     /* The write that the read has missed is acknowledged later. */
-    EXPECT("hX........", PUT(1, 1), PUT_OK(1, 1, 2), PUT(2, 1), ASK(3, get),
+    EXPECT("hX.........", PUT(1, 1), PUT_OK(1, 1, 2), PUT(2, 1), ASK(3, get),
            GET_OK(3, 4, "[1,4,2,1]"), PUT_OK(2, 1, 3));
 }
 
 Test(etcd_checks, a_key_may_be_absent_only_after_a_delete)
 {
-    EXPECT("hX........", TWO_PUTS, ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
-    EXPECT("h.........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':13}", ASK(4, get),
+    EXPECT("hX.........", TWO_PUTS, ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
+    EXPECT("h..........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':13}", ASK(4, get),
            GET_OK(4, 4, "[1,4,0,null]"));
-    EXPECT("hX........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':11}", ASK(4, get),
+    EXPECT("hX.........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':11}", ASK(4, get),
            GET_OK(4, 4, "[1,4,0,null]"));
-    EXPECT("h.........", TWO_PUTS, ASK(3, delete), "!", ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
+    EXPECT("h..........", TWO_PUTS, ASK(3, delete), "!", ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
 }
 
 /* Revisions 2 and 4 put key 1, and revision 3 puts keys 1 and 2. */
@@ -138,17 +138,17 @@ Test(etcd_checks, a_key_may_be_absent_only_after_a_delete)
 
 Test(etcd_checks, each_guarantee_of_a_watch_is_judged)
 {
-    EXPECT("hhhhhhhh..", WATCH(1), AT_2, AT_3, PROGRESS(3), AT_4, PROGRESS(9));
-    EXPECT("hhhh.hh...", WATCH(3), AT_3);
-    EXPECT("hhXhhhh...", WATCH(1), AT_2, AT_4, EVENTS("[1,3,2],[2,3,2],[2,9,null],[1,9,null]"));
-    EXPECT("hhhXhhh...", WATCH(1), AT_2, AT_3, AT_4, AT_4);
-    EXPECT("hhhhX.h...", WATCH(1), AT_2, AT_4);
-    EXPECT("hhhhhXh...", WATCH(1), AT_2, EVENTS("[1,3,2]"), EVENTS("[2,3,2]"));
-    EXPECT("hhhhhXh...", WATCH(1), AT_2, EVENTS("[1,3,2]"), AT_4);
-    EXPECT("hhhh.hX...", WATCH(2), AT_3);
-    EXPECT("hhhhhhX...", WATCH(3), AT_2, AT_3);
-    EXPECT("hhhhhhhX..", WATCH(1), AT_2, PROGRESS(3), AT_3);
-    EXPECT("hh..h.hX..", WATCH(1), AT_2, PROGRESS(3));
+    EXPECT("hhhhhhhh...", WATCH(1), AT_2, AT_3, PROGRESS(3), AT_4, PROGRESS(9));
+    EXPECT("hhhh.hh....", WATCH(3), AT_3);
+    EXPECT("hhXhhhh....", WATCH(1), AT_2, AT_4, EVENTS("[1,3,2],[2,3,2],[2,9,null],[1,9,null]"));
+    EXPECT("hhhXhhh....", WATCH(1), AT_2, AT_3, AT_4, AT_4);
+    EXPECT("hhhhX.h....", WATCH(1), AT_2, AT_4);
+    EXPECT("hhhhhXh....", WATCH(1), AT_2, EVENTS("[1,3,2]"), EVENTS("[2,3,2]"));
+    EXPECT("hhhhhXh....", WATCH(1), AT_2, EVENTS("[1,3,2]"), AT_4);
+    EXPECT("hhhh.hX....", WATCH(2), AT_3);
+    EXPECT("hhhhhhX....", WATCH(3), AT_2, AT_3);
+    EXPECT("hhhhhhhX...", WATCH(1), AT_2, PROGRESS(3), AT_3);
+    EXPECT("hh..h.hX...", WATCH(1), AT_2, PROGRESS(3));
 }
 
 #define LEASE(fields) ("<{'lease':7," fields "}")
@@ -158,18 +158,24 @@ Test(etcd_checks, each_guarantee_of_a_watch_is_judged)
 
 Test(etcd_checks, a_lease_lasts_from_the_moment_that_a_renewal_was_sent)
 {
-    EXPECT("........h.", GRANTED, PRESENT, "<{'revision':1,'leases':[]}", "+5", ABSENT);
-    EXPECT("........X.", GRANTED, "+4", ABSENT);
-    EXPECT("........X.", GRANTED, "+3", LEASE("'renewing':2"), LEASE("'renewed':2"), "+4", ABSENT);
-    EXPECT("........h.", GRANTED, PRESENT, "+3", LEASE("'renewing':2"), "+4", ABSENT);
-    EXPECT("........h.", GRANTED, PRESENT, LEASE("'renewing':2"), "+4", LEASE("'renewed':2"), "+1",
+    EXPECT("........h.h", GRANTED, PRESENT, "<{'revision':1,'leases':[]}", "+5", ABSENT);
+    EXPECT("........X.X", GRANTED, "+4", ABSENT);
+    EXPECT("........X.X", GRANTED, "+3", LEASE("'renewing':2"), LEASE("'renewed':2"), "+4", ABSENT);
+    EXPECT("........h.h", GRANTED, PRESENT, "+3", LEASE("'renewing':2"), "+4", ABSENT);
+    EXPECT("........h.h", GRANTED, PRESENT, LEASE("'renewing':2"), "+4", LEASE("'renewed':2"), "+1",
            ABSENT);
+}
+
+Test(etcd_checks, only_one_check_holds_a_renewal_against_the_next_leader)
+{
+    EXPECT("........h.X", GRANTED, PRESENT, "+1", LEASE("'renewing':2"),
+           LEASE("'renewed':2,'term':2"), "+4", "<{'revision':3,'leases':[],'term':3}");
 }
 
 Test(etcd_checks, a_lease_that_is_not_renewed_must_expire)
 {
-    EXPECT("........hh", GRANTED, PRESENT, LEASE("'dropped':1"), "+6", ABSENT);
+    EXPECT("........hhh", GRANTED, PRESENT, LEASE("'dropped':1"), "+6", ABSENT);
     final_answer = PRESENT;
-    EXPECT("........hX", GRANTED, PRESENT, "!");
-    EXPECT("........h.", GRANTED, PRESENT);
+    EXPECT("........hXh", GRANTED, PRESENT, "!");
+    EXPECT("........h.h", GRANTED, PRESENT);
 }

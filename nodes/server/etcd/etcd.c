@@ -130,10 +130,14 @@ static const struct sim_check_kind checks[ETCD_CHECK_COUNT] = {
         {"watch_bookmarkable",
          "A watch reports progress only after all events up to that revision.",
          .finish = finish_watches},
-    [ETCD_LEASES_LAST] = {"leases_last",
-                          "A lease's key exists for the time to live after each renewal."},
+    [ETCD_LEASES_LAST] =
+        {"leases_last",
+         "A lease's key exists for the time to live after each renewal, while the term lasts."},
     [ETCD_LEASES_EXPIRE] = {"leases_expire", "The key of a lease that is not renewed disappears.",
                             .asks = asks_for_leases},
+    [ETCD_LEASES_OUTLAST_TERMS] =
+        {"leases_outlast_terms",
+         "As leases_last, even if another leader is elected. etcd does not guarantee this."},
 };
 
 const struct server_extension etcd_extension = {.name = "etcd",

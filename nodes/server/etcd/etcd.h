@@ -8,6 +8,7 @@
  *     watch      a watch's number, with `from`, `events` (as changes) or `progress`
  *     lease      a lease's id, with `renewing`, `renewed`, `attached` or `dropped`
  *     leases     the ids of all leases whose keys exist at `revision`
+ *     term       of Raft, in the server's answer: with `renewed` and `leases`
  *
  * One check keeps the state and judges for all; the others only carry their verdicts. */
 #ifndef NODES_SERVER_ETCD_ETCD_H
@@ -27,6 +28,7 @@ enum etcd_check {
     ETCD_WATCH_BOOKMARKABLE,
     ETCD_LEASES_LAST,
     ETCD_LEASES_EXPIRE,
+    ETCD_LEASES_OUTLAST_TERMS,
     ETCD_CHECK_COUNT
 };
 

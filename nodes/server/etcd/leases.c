@@ -1,5 +1,8 @@
 /* Leases. A renewal counts from the moment before it was sent, and a key is absent only from the
- * moment after a read has returned; so delays can never raise an alarm. */
+ * moment after a read has returned; so delays can never raise an alarm.
+ *
+ * A leader renews leases without asking its quorum. So one that is already deposed may acknowledge
+ * a renewal, and `leases_last` counts a renewal only within its term. */
 #include <inttypes.h>
 
 #include "nodes/server/etcd/etcd.h"
@@ -17,6 +20,8 @@ struct etcd_lease {
     uint64_t attached; /* The revision of its key; 0: not known to exist. */
     uint64_t sent_ns[RENEWALS];
     uint64_t renewed_ns;
+    uint64_t renewed_term;
+    uint64_t gone_term;
     uint64_t dropped_ns; /* 0: it is being renewed. */
     uint64_t gone_ns;    /* When its key was first missed; 0: never. */
 };
@@ -34,16 +39,21 @@ static struct etcd_lease *lease_of(struct etcd_checks *c, uint32_t node, uint64_
     return lease;
 }
 
+static const enum etcd_check lasting[] = {ETCD_LEASES_OUTLAST_TERMS, ETCD_LEASES_LAST};
+
 static void judge_absence(struct etcd_checks *c, const struct etcd_lease *lease)
 {
-    struct sim_checker *checker = c->checkers[ETCD_LEASES_LAST];
-    if (lease->gone_ns > lease->renewed_ns &&
-        lease->gone_ns < lease->renewed_ns + TIME_TO_LIVE_NS) {
-        sim_checker_violate(checker, lease->node,
-                            "%s renewed a lease of 5 s at %s, but its key was gone at %s",
-                            sim_checker_name(checker, lease->node),
-                            sim_measure_text(lease->renewed_ns, SIM_UNIT_NS, (char[32]){0}),
-                            sim_measure_text(lease->gone_ns, SIM_UNIT_NS, (char[32]){0}));
+    const bool early =
+        lease->gone_ns > lease->renewed_ns && lease->gone_ns < lease->renewed_ns + TIME_TO_LIVE_NS;
+    for (int i = 0; early && i < (lease->renewed_term >= lease->gone_term ? 2 : 1); i++) {
+        struct sim_checker *checker = c->checkers[lasting[i]];
+        sim_checker_violate(
+            checker, lease->node,
+            "%s renewed a lease of 5 s at %s, in term %" PRIu64
+            ", but its key was gone at %s, in term %" PRIu64,
+            sim_checker_name(checker, lease->node),
+            sim_measure_text(lease->renewed_ns, SIM_UNIT_NS, (char[32]){0}), lease->renewed_term,
+            sim_measure_text(lease->gone_ns, SIM_UNIT_NS, (char[32]){0}), lease->gone_term);
     }
 }
 
@@ -57,6 +67,7 @@ static void note_lease(struct etcd_checks *c, struct etcd_lease *lease, const cJ
     }
     if (renewed && lease->sent_ns[renewed % RENEWALS] > lease->renewed_ns) {
         lease->renewed_ns = lease->sent_ns[renewed % RENEWALS];
+        lease->renewed_term = etcd_number(body, "term");
         judge_absence(c, lease);
     }
     lease->attached = lease->attached ? lease->attached : etcd_number(body, "attached");
@@ -74,7 +85,8 @@ static void note_read(struct etcd_checks *c, struct etcd_lease *lease, uint32_t 
             sim_checker_exercise(expire);
         }
     } else if (now_ns < lease->renewed_ns + TIME_TO_LIVE_NS) {
-        sim_checker_exercise(c->checkers[ETCD_LEASES_LAST]);
+        sim_checker_exercise(c->checkers[lasting[0]]);
+        sim_checker_exercise(c->checkers[lasting[1]]);
     } else if (c->healed_ns && lease->dropped_ns && now_ns > c->healed_ns + EXPIRY_NS &&
                now_ns > lease->dropped_ns + EXPIRY_NS) {
         sim_checker_violate(
@@ -101,6 +113,7 @@ void etcd_note_leases(struct etcd_checks *c, uint32_t node, const cJSON *body)
         }
         if (lease->attached && lease->attached <= etcd_number(body, "revision") &&
             !lease->gone_ns) {
+            lease->gone_term = etcd_number(body, "term");
             note_read(c, lease, node, present);
         }
     }

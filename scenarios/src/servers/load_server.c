@@ -196,6 +196,9 @@ static bool build(const struct group *g)
     if (machine_unavailable()) {
         return REFUSE(g, SERVER_PRODUCT, "real servers cannot run here: %s", machine_unavailable());
     }
+    if (!cache_products_folder()[0]) {
+        return true; /* The program was copied without its files; own adapters need none. */
+    }
     return asprintf(&product->library, "%s/library", cache_products_folder()) >= 0;
 }
 

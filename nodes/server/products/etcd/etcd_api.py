@@ -31,6 +31,11 @@ def revision_of(response: Message) -> int:
     return revision
 
 
+def term_of(response: Message) -> int:
+    term: int = first(decode(response[1][0]), 4)
+    return term
+
+
 # ---- Keys
 
 
@@ -177,7 +182,7 @@ async def renew(lease: int, number: int) -> None:
     except Error:
         return
     if 0 < first(response, 3) <= TIME_TO_LIVE:
-        emit({"lease": lease, "renewed": number})
+        emit({"lease": lease, "renewed": number, "term": term_of(response)})
     else:
         drop(lease)
 
@@ -198,10 +203,10 @@ async def keep_lease(request: Body) -> Body:
     if len(kept) >= LEASES_MAX:
         raise Mismatch
     await announce_renewal(lease, 1)
-    await etcd.call("Lease/LeaseGrant", field(1, TIME_TO_LIVE) + field(2, lease))
+    granted = await etcd.call("Lease/LeaseGrant", field(1, TIME_TO_LIVE) + field(2, lease))
     kept.append(lease)
     spawn(keep_alive(lease))
-    emit({"lease": lease, "renewed": 1})
+    emit({"lease": lease, "renewed": 1, "term": term_of(granted)})
     revision = revision_of(await etcd.call("KV/Put", field(1, b"e/%d" % lease) + field(3, lease)))
     return {"revision": revision, "wrote": True, "lease": lease, "attached": revision}
 
@@ -214,7 +219,7 @@ async def drop_lease(request: Body) -> Body:
 
 async def get_leases(request: Body) -> Body:
     response = await etcd.call("KV/Range", field(1, b"e/") + field(2, b"e0"))
-    return {"revision": revision_of(response),
+    return {"revision": revision_of(response), "term": term_of(response),
             "leases": [int(decode(pair)[1][0][2:]) for pair in response.get(2, [])]}
 
 
