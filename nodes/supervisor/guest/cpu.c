@@ -43,19 +43,39 @@ void guest_share_traps(void)
 
 /* ---- Those of guests ----------------------------------------------------------------------- */
 
+struct cpuid {
+    bool known;
+    uint32_t leaf;
+    uint32_t part;
+    uint32_t words[4];
+};
+
+/* Every program asks dozens of times at its start, and asking the real cpu is slow. */
+static const uint32_t *real_cpuid(uint32_t leaf, uint32_t part)
+{
+    static struct cpuid answers[509];
+    struct cpuid *answer = &answers[(leaf * 16 + (leaf >> 28) + part) % 509];
+    if (!answer->known || answer->leaf != leaf || answer->part != part) {
+        *answer = (struct cpuid){.known = true, .leaf = leaf, .part = part};
+        guest_unshare_traps();
+        __cpuid_count(leaf, part, answer->words[0], answer->words[1], answer->words[2],
+                      answer->words[3]);
+        guest_share_traps();
+    }
+    return answer->words;
+}
+
 /* The real cpu, without the core's number and without sources of chance. The leaves and bits are
  * those of Intel's manual, volume 2A, CPUID, and of AMD's, volume 3, appendix E. */
 static void emulate_cpuid(struct user_regs_struct *registers)
 {
     const uint32_t leaf = (uint32_t)registers->rax;
     const uint32_t part = (uint32_t)registers->rcx;
-    uint32_t a = 0;
-    uint32_t b = 0;
-    uint32_t c = 0;
-    uint32_t d = 0;
-    guest_unshare_traps();
-    __cpuid_count(leaf, part, a, b, c, d);
-    guest_share_traps();
+    const uint32_t *words = real_cpuid(leaf, part);
+    uint32_t a = words[0];
+    uint32_t b = words[1];
+    uint32_t c = words[2];
+    uint32_t d = words[3];
     if (leaf == 1) {
         b &= 0x00ffffff; /* The APIC id. */
         c &= ~(uint32_t)bit_RDRND;
