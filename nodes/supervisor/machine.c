@@ -38,6 +38,8 @@ static void mount(struct machine *m, const char *path, const char *real_path, bo
         return;
     }
     inode->is_open = is_open;
+    inode->is_undated = true;
+    inode->mtime_ns = 0;
     disk_place(m->disk, path, inode);
 }
 

@@ -41,7 +41,7 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
 void machine_stop(struct machine *machine);
 
 /* Show the real file or folder `real_path` at the absolute `path`, so that a run does not depend on
- * where a program is installed. */
+ * where and when a program was installed. */
 void machine_mount(struct machine *machine, const char *path, const char *real_path);
 
 /* Create a file at the absolute `path`, with its folders, unless it exists. It is durable at once,

@@ -257,7 +257,7 @@ def test_etcd_elects_a_new_leader_and_replays():
     assert re.search(r"Real servers in group n: etcd 3\.\d+", output), output
     assert len(set(re.findall(r"(n\d): .*became leader at term", output))) >= 2, output
     release = fallacy("servers", "get", "etcd", "--json")["folder"]
-    shutil.copytree(release, "another cache/servers/etcd/default")
+    shutil.copytree(release, "another cache/servers/etcd/default", copy_function=shutil.copy)
     fallacy("replay", "r.db", "--trust", FALLACY_CACHE=os.path.abspath("another cache"), LANG="de_DE.UTF-8")
 
 

@@ -47,6 +47,7 @@ struct inode {
     char *name;
     char *real;        /* The path of the real file that shows through; NULL: none. */
     bool is_open;      /* Changes go to the real file. */
+    bool is_undated;   /* Real files in it show no time: it depends on when they were installed. */
     char *target;      /* Of a symbolic link. */
     uint32_t device;   /* Of a device: its minor number. */
     uint64_t mtime_ns; /* On the wall clock. */

@@ -159,6 +159,8 @@ struct inode *disk_child(struct disk *disk, struct inode *folder, const char *na
     struct inode *inode = disk_real_inode(disk, real, false);
     if (inode) {
         inode->is_open = folder->is_open;
+        inode->is_undated = folder->is_undated;
+        inode->mtime_ns = folder->is_undated ? 0 : inode->mtime_ns;
         disk_set_entry(disk, folder, name, inode);
     }
     return inode;
