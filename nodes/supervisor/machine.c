@@ -119,6 +119,7 @@ void machine_stop(struct machine *machine)
     }
     debugger_look(m);
     processes_sweep(m);
+    segments_release(m, true);
     struct machine **link = &machines;
     while (*link != m) {
         link = &(*link)->next;

@@ -1,7 +1,20 @@
-/* Futexes, among the threads that share one memory. Waiters wake in the order of their arrival. */
+/* Futexes. Waiters wake in the order of their arrival. */
 #include "nodes/supervisor/calls/kernel.h"
 
 #include <linux/futex.h>
+
+static bool is_public(const struct thread *t)
+{
+    return t->call == SYS_futex && !(t->arguments[1] & FUTEX_PRIVATE_FLAG);
+}
+
+static bool waits_at(const struct thread *t, const struct thread *waker, uint64_t address)
+{
+    if (t->process->memory == waker->process->memory) {
+        return t->futex == address;
+    }
+    return is_public(t) && is_public(waker) && memory_is_shared(t, t->futex, waker, address);
+}
 
 static struct thread *first_waiter(const struct thread *waker, uint64_t address, uint32_t bits)
 {
@@ -9,8 +22,8 @@ static struct thread *first_waiter(const struct thread *waker, uint64_t address,
     struct thread *first = NULL;
     for (uint32_t i = 0; i < m->thread_count; i++) {
         struct thread *t = m->threads[i];
-        if (t->wait == WAIT_FUTEX && t->futex == address && t->futex_bits & bits &&
-            t->process->memory == waker->process->memory && (!first || t->order < first->order)) {
+        if (t->wait == WAIT_FUTEX && t->futex_bits & bits && (!first || t->order < first->order) &&
+            waits_at(t, waker, address)) {
             first = t;
         }
     }
@@ -67,7 +80,11 @@ static long requeue(struct thread *t)
     for (struct thread *waiter;
          a[0] != a[4] && moved < (uint32_t)a[3] && (waiter = first_waiter(t, a[0], UINT32_MAX));
          moved++) {
-        waiter->futex = a[4];
+        if (waiter->process->memory == t->process->memory) {
+            waiter->futex = a[4];
+        } else { /* The new address means nothing in its memory, and any waiter may wake early. */
+            call_finish(waiter, 0);
+        }
     }
     return woken + moved;
 }

@@ -222,6 +222,7 @@ struct machine {
     struct alarm *alarms;
     struct epoll *epolls;
     struct socket *sockets;
+    struct segment *segments;
     uint32_t next_port;
     uint32_t unix_ports;
     struct queued_notice *notices;
@@ -405,6 +406,10 @@ void locks_release(struct machine *m, struct inode *inode, const void *owner);
 
 /* memory.c */
 void mappings_release(struct process *process);
+/* Do two addresses, in different memories, show the same byte? */
+bool memory_is_shared(const struct thread *a, uint64_t in_a, const struct thread *b, uint64_t in_b);
+/* Release all segments of shared memory, or only those that are removed and detached. */
+void segments_release(struct machine *m, bool all);
 
 /* network.c */
 uint32_t network_address(uint32_t node); /* In the host's byte order. */

@@ -1,10 +1,13 @@
 #include "tests/supervisor/guests/probe.h"
 
 #include <pthread.h>
+#include <semaphore.h>
 #include <setjmp.h>
 #include <spawn.h>
 #include <sys/eventfd.h>
+#include <sys/mman.h>
 #include <sys/select.h>
+#include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -251,6 +254,69 @@ static void counters(void)
     (void)SHOW(timer_delete(posix));
 }
 
+static long attached(int id)
+{
+    struct shmid_ds status;
+    return shmctl(id, IPC_STAT, &status) == 0 ? (long)status.shm_nattch : -1;
+}
+
+static void segments(void)
+{
+    const key_t key = 0x46000000 + getpid();
+    const int id = shmget(key, 100, IPC_CREAT | IPC_EXCL | 0600);
+    (void)SHOW(shmget(key, 100, IPC_CREAT | IPC_EXCL | 0600));
+    (void)SHOW(shmget(key, 101, 0));
+    (void)SHOW(shmget(key, 0, 0) == id);
+    (void)SHOW(shmget(IPC_PRIVATE, 0, 0600));
+    (void)SHOW(attached(id));
+    char *bytes = shmat(id, NULL, 0);
+    const char *again = shmat(id, NULL, SHM_RDONLY);
+    (void)SHOW(shmat(id, bytes, 0));
+    (void)SHOW(shmctl(id, IPC_RMID, NULL));
+    (void)SHOW(shmget(key, 0, 0));
+    const pid_t child = fork();
+    if (child == 0) {
+        bytes[99] = (char)attached(id);
+        _exit(0);
+    }
+    (void)SHOW(status_of(child));
+    (void)SHOW(again[99]);
+    (void)SHOW(shmdt(bytes + 1));
+    (void)SHOW(shmdt(bytes));
+    (void)SHOW(attached(id));
+    (void)SHOW(shmdt(again));
+    (void)SHOW(attached(id));
+}
+
+/* A child waits for a semaphore, which the parent posts at the address `posted`. */
+static void post_to_child(sem_t *awaited, sem_t *posted)
+{
+    (void)sem_init(awaited, 1, 0);
+    const pid_t child = fork();
+    if (child == 0) {
+        struct timespec deadline;
+        (void)clock_gettime(CLOCK_REALTIME, &deadline);
+        deadline.tv_sec++;
+        _exit(sem_timedwait(awaited, &deadline) == 0 ? 0 : errno);
+    }
+    sleep_ms(50);
+    (void)SHOW(sem_post(posted));
+    (void)SHOW(status_of(child));
+}
+
+static void semaphores(void)
+{
+    const int access = PROT_READ | PROT_WRITE;
+    const int file = memfd_create("semaphore", 0);
+    sem_t *inherited = mmap(NULL, 4096, access, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    post_to_child(inherited, inherited);
+    (void)SHOW(ftruncate(file, 8192));
+    char *whole = mmap(NULL, 8192, access, MAP_SHARED, file, 0);
+    sem_t *second_page = mmap(NULL, 4096, access, MAP_SHARED, file, 4096);
+    post_to_child((sem_t *)(void *)(whole + 4096), second_page);
+    post_to_child((sem_t *)(void *)whole, second_page);
+}
+
 const struct probe process_probes[] = {{"children", children},
                                        {"programs", programs},
                                        {"threads", threads},
@@ -259,4 +325,6 @@ const struct probe process_probes[] = {{"children", children},
                                        {"faults", faults},
                                        {"pipes", pipes},
                                        {"counters", counters},
+                                       {"segments", segments},
+                                       {"semaphores", semaphores},
                                        {NULL, NULL}};
