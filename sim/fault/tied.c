@@ -55,7 +55,7 @@ bool sim_awaits_calls(const struct sim_env *env)
 }
 
 static bool is_awaited(const struct sim_env *env, const struct sim_fault *f,
-                       enum sim_call_kind kind, bool after, const char *path)
+                       enum sim_tied_call kind, bool after, const char *path)
 {
     return f->tie.call == kind && f->tie.after == after &&
            (!f->tie.file[0] || path_matches(f->tie.file, path)) &&
@@ -68,7 +68,7 @@ static void strike(struct sim_world *world, uint32_t fault)
     sim_fault_begin(world, fault);
 }
 
-bool sim_at_call(struct sim_env *env, enum sim_call_kind kind, bool after, const char *path)
+bool sim_at_call(struct sim_env *env, enum sim_tied_call kind, bool after, const char *path)
 {
     struct sim_world *world = env->world;
     bool due = false;
@@ -98,7 +98,7 @@ bool sim_at_call(struct sim_env *env, enum sim_call_kind kind, bool after, const
     return due;
 }
 
-void sim_faults_model_call(struct sim_env *env, enum sim_call_kind kind, bool after, uint32_t file)
+void sim_faults_model_call(struct sim_env *env, enum sim_tied_call kind, bool after, uint32_t file)
 {
     char number[16];
     if (!env->kind->stopped) { /* Else it reports the calls of its program itself. */

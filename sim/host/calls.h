@@ -3,7 +3,7 @@
 #ifndef SIM_HOST_CALLS_H
 #define SIM_HOST_CALLS_H
 
-#include "sim/world/world.h" /* With enum sim_call_kind, of sim/plan/plan.h. */
+#include "sim/world/world.h" /* With enum sim_tied_call, of sim/plan/plan.h. */
 
 /* Does any fault wait for a call? If not, sim_at_call() does nothing. */
 bool sim_awaits_calls(const struct sim_env *env);
@@ -13,7 +13,7 @@ bool sim_awaits_calls(const struct sim_env *env);
  *
  * Returns true if a fault is due. The node must then return from its event at once, and continue
  * from a timer. The fault strikes at the same time, before the node's next event. */
-bool sim_at_call(struct sim_env *env, enum sim_call_kind kind, bool after, const char *path);
+bool sim_at_call(struct sim_env *env, enum sim_tied_call kind, bool after, const char *path);
 
 /* Is a fault `starve` active on the node? The node gets SIM_EVENT_RESUME when the fault ends. */
 bool sim_is_starved(const struct sim_env *env);

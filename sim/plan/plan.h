@@ -235,7 +235,7 @@ struct sim_condition {
     int64_t wanted;
 };
 
-enum sim_call_kind {
+enum sim_tied_call {
     SIM_CALL_SYNC,
     SIM_CALL_WRITE,
     SIM_CALL_RENAME,
@@ -253,11 +253,11 @@ enum sim_call_kind {
 struct sim_tie {
     bool present;
     bool after;              /* Else before the call. */
-    uint32_t call;           /* enum sim_call_kind */
+    uint32_t call;           /* enum sim_tied_call */
     uint32_t skip;           /* So many matching calls pass first. */
     char file[SIM_NAME_MAX]; /* A pattern for the call's path; "": any. */
 };
-extern const char *const sim_call_names[]; /* By enum sim_call_kind; NULL-terminated. */
+extern const char *const sim_call_names[]; /* By enum sim_tied_call; NULL-terminated. */
 
 struct sim_fault {
     uint32_t kind; /* enum sim_fault_kind */

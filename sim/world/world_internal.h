@@ -436,8 +436,8 @@ enum sim_status sim_faults_init(struct sim_world *world); /* Draws the swarm, sc
 void sim_faults_event(struct sim_world *world, const struct sim_pending *event);
 void sim_faults_fact(struct sim_world *world, uint32_t node, uint32_t fact, int64_t value);
 /* A model makes a call; `file` is SIM_NOBODY if it has none. */
-void sim_faults_model_call(struct sim_env *env, enum sim_call_kind kind, bool after, uint32_t file);
-static inline void sim_faults_call(struct sim_env *env, enum sim_call_kind kind, bool after,
+void sim_faults_model_call(struct sim_env *env, enum sim_tied_call kind, bool after, uint32_t file);
+static inline void sim_faults_call(struct sim_env *env, enum sim_tied_call kind, bool after,
                                    uint32_t file)
 {
     if (SIM_UNLIKELY(env->world->awaited_calls)) {

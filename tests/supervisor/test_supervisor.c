@@ -289,7 +289,7 @@ Test(supervisor, changes_reach_the_real_file_system_only_in_open_folders)
 /* ---- Faults that are tied to a call ------------------------------------------------------------
  */
 
-static void tie(enum sim_fault_kind kind, bool after, enum sim_call_kind call, const char *file)
+static void tie(enum sim_fault_kind kind, bool after, enum sim_tied_call call, const char *file)
 {
     stage.plan.fault_count = 0;
     struct sim_fault *fault = stage_fault(&stage, kind, 0, 0, SIM_S);

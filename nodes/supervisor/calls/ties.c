@@ -79,7 +79,7 @@ static int classify(struct thread *t, char path[PATH_MAX])
 static bool report(struct thread *t, int kind, bool after, const char *path)
 {
     struct machine *m = t->machine;
-    if (kind < 0 || !sim_at_call(m->env, (enum sim_call_kind)kind, after, path[0] ? path : NULL)) {
+    if (kind < 0 || !sim_at_call(m->env, (enum sim_tied_call)kind, after, path[0] ? path : NULL)) {
         return false;
     }
     m->stops = true;
