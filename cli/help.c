@@ -127,6 +127,8 @@ const struct command commands[] = {
      LINES("FILE.db is the recording of a run that violated a check. Half of the variants are "
             "reseeded shortly before the failure. The other half have the scenario's faults at "
             "slightly different times. If they pass, longer runs look for a delayed failure.",
+        "With the recording of a sweep, it confirms each seed that violated a check, and stops at "
+            "the first that is not fixed. --seed chooses one of them; --json needs it.",
         "The exit code is 0 only for the result Fixed. It is 1 if a run still violates the check, "
             "if too few runs tested it, or if this version never showed the failure. It is 2 if "
             "the recording has no violation."),

@@ -135,13 +135,16 @@ static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *p
 
 /* ---- A recorded failure ---------------------------------------------------------------------- */
 
-static void read_failure(struct reading *reading, const char *check, struct failure *failure)
+/* `seed` chooses a run of a sweep; NULL for the recording of one run. */
+static void read_failure(struct reading *reading, const char *seed, const char *check,
+                         struct failure *failure)
 {
     char error[RECORDING_ERROR_MAX];
     sqlite3_stmt *s = reading_query(reading,
                                     "select \"check\", at_ns, event from verdicts where event is "
-                                    "not null order by event",
+                                    "not null and (?1 is null or seed = ?1) order by event",
                                     error, sizeof error);
+    (void)sqlite3_bind_text(s, 1, seed, -1, SQLITE_STATIC);
     while (s && !failure->recorded && sqlite3_step(s) == SQLITE_ROW) {
         const char *name = (const char *)sqlite3_column_text(s, 0);
         if (name && (!check || strcmp(check, name) == 0)) {
@@ -176,7 +179,7 @@ static uint64_t parts_at(struct runner *runner, const struct scenario *scenario,
 {
     struct sim_world *world;
     uint64_t wall_ns;
-    if (!run || strcmp(run->run.version, FALLACY_VERSION) != 0 ||
+    if (!run || run->checkpoint_count == 0 || strcmp(run->run.version, FALLACY_VERSION) != 0 ||
         runner_run(runner, &scenario->plan, run->seed, NULL, &world, &wall_ns) != RUNNER_DONE) {
         return 0;
     }
@@ -414,7 +417,7 @@ static void keep_duration(struct sim_plan *plan, uint64_t recorded_ns)
 /* This program stands in for --before if it still repeats the failure, as when the fix is a --set.
  */
 static int confirm_recorded(const struct confirm_words *w, const struct recorded *from,
-                            struct failure *failure)
+                            uint64_t seed, struct failure *failure)
 {
     const struct reading_run *recorded = from->run;
     /* The program runs a copy in another folder, which must not need the scenario's files. */
@@ -424,8 +427,8 @@ static int confirm_recorded(const struct confirm_words *w, const struct recorded
     const struct recording_run *run = &recorded->run;
     char file[] = "/tmp/fallacy-confirm-XXXXXX";
     const int descriptor = mkstemp(file);
-    struct before before = {w->before ? w->before : own_program(), file,      run->sets,
-                            standalone ? 0 : run->set_count,       run->seed, w->futures};
+    struct before before = {w->before ? w->before : own_program(), file, run->sets,
+                            standalone ? 0 : run->set_count,       seed, w->futures};
     struct scenario scenario = {0};
     struct failure again = {.event = 0};
     int code = EXIT_INPUT;
@@ -454,18 +457,66 @@ static int confirm_recorded(const struct confirm_words *w, const struct recorded
     return code;
 }
 
+/* Confirm the seeds that violate a check, in order, up to the first that is not fixed. */
+static int confirm_sweep(const struct confirm_words *w, const struct recorded *recorded)
+{
+    char error[RECORDING_ERROR_MAX];
+    sqlite3_stmt *s =
+        reading_query(recorded->reading,
+                      "select distinct seed from verdicts where event is not null "
+                      "and (?1 is null or \"check\" = ?1) order by length(seed), seed",
+                      error, sizeof error);
+    (void)sqlite3_bind_text(s, 1, w->check, -1, SQLITE_STATIC);
+    uint64_t count = 0;
+    int code = EXIT_MET;
+    while (s && code == EXIT_MET && sqlite3_step(s) == SQLITE_ROW) {
+        const char *text = (const char *)sqlite3_column_text(s, 0);
+        const uint64_t seed = text ? strtoull(text, NULL, 10) : 0;
+        if (!text || (w->seed_given && seed != w->seed)) {
+            continue;
+        }
+        if (!w->json) {
+            printf("%sSeed %s: ", count > 0 ? "\n" : "", text);
+        }
+        count++;
+        struct failure failure = {.event = 0};
+        read_failure(recorded->reading, text, w->check, &failure);
+        code = confirm_recorded(w, recorded, seed, &failure);
+    }
+    sqlite3_finalize(s);
+    if (count == 0) {
+        errors_in(w->file, 0, "%s%s violated in %s", w->check ? w->check : "nothing was",
+                  w->check ? " was not" : "", w->seed_given ? "this seed" : "this sweep");
+        return EXIT_INPUT;
+    }
+    return code;
+}
+
+static int confirm_one_run(const struct confirm_words *w, const struct recorded *recorded)
+{
+    struct failure failure = {.event = 0};
+    read_failure(recorded->reading, NULL, w->check, &failure);
+    if (!failure.recorded) {
+        errors_in(w->file, 0, "%s%s violated in this run", w->check ? w->check : "nothing was",
+                  w->check ? " was not" : "");
+        return EXIT_INPUT;
+    }
+    return confirm_recorded(w, recorded, recorded->run->seed, &failure);
+}
+
 static int confirm_recording(const struct confirm_words *w)
 {
     struct recorded recorded;
-    struct failure failure = {.event = 0};
     int code = EXIT_INPUT;
-    if (recorded_open(&recorded, w->file)) {
-        read_failure(recorded.reading, w->check, &failure);
-        if (!failure.recorded) {
-            errors_in(w->file, 0, "%s%s violated in this run", w->check ? w->check : "nothing was",
-                      w->check ? " was not" : "");
+    if (recorded_open_sweep(&recorded, w->file)) {
+        const bool is_sweep = reading_is_sweep(recorded.reading);
+        if (w->at_ns > 0 || (w->seed_given && !is_sweep)) {
+            errors_add("--seed and --at apply only to a scenario; the recording %s has its own",
+                       w->file);
+        } else if (is_sweep && w->json && !w->seed_given) {
+            errors_add("--json describes one seed; choose a seed of this sweep with --seed");
         } else {
-            code = confirm_recorded(w, &recorded, &failure);
+            code = is_sweep ? confirm_sweep(w, &recorded) : confirm_one_run(w, &recorded);
         }
     }
     recorded_close(&recorded);
@@ -519,13 +570,7 @@ int command_confirm(int argc, char **argv)
     struct confirm_words words = {0};
     int code = EXIT_INPUT;
     if (read_words(&words, argc, argv)) {
-        const bool recorded = recording_exists(words.file);
-        if (recorded && (words.seed_given || words.at_ns > 0)) {
-            errors_add("--seed and --at apply only to a scenario; the recording %s has its own",
-                       words.file);
-        } else {
-            code = recorded ? confirm_recording(&words) : confirm_scenario(&words);
-        }
+        code = recording_exists(words.file) ? confirm_recording(&words) : confirm_scenario(&words);
     }
     free(words.sets.items);
     return code;

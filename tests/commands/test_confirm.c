@@ -72,6 +72,16 @@ Test(confirm, refuses_what_it_cannot_do)
     EXPECT_EXIT(2, "confirm " BUG " --before false", "finds no violation with this seed");
     EXPECT_EXIT(0, "run scenarios/raft/leader_isolated_then_healed.json --out $D/good.db");
     EXPECT_EXIT(2, "confirm $D/good.db", "nothing was violated in this run");
-    EXPECT_EXIT(0, "sweep " BUG " --seeds 1..1 --out $D/sweep.db");
-    EXPECT_EXIT(2, "confirm $D/sweep.db", "holds a sweep, not a run", "`failures`");
+}
+
+Test(confirm, takes_the_failing_seeds_of_a_sweep)
+{
+    EXPECT_EXIT(0, "sweep " BUG " --seeds 1..2 --jobs 1 --out $D/sweep.db");
+    EXPECT_EXIT(1, "confirm $D/sweep.db --futures 2", "Seed 1: ", "Not fixed.");
+    cr_expect_null(strstr(output, "Seed 2: "));
+    EXPECT_EXIT(0, "confirm $D/sweep.db --futures 2 --set 'nodes[0].bugs=[]'",
+                "Seed 1: ", "Seed 2: ", "Fixed: ");
+    EXPECT_EXIT(1, "confirm $D/sweep.db --futures 2 --seed 2 --json", "not_fixed");
+    EXPECT_EXIT(2, "confirm $D/sweep.db --json", "choose a seed");
+    EXPECT_EXIT(2, "confirm $D/sweep.db --seed 3", "nothing was violated in this seed");
 }
