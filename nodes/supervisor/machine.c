@@ -89,7 +89,8 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     m->idle = true;
     guest_watch_open();
     if (!guest_shared_open(&m->shared)) {
-        notice_failure(m, 0, "could not be started: %s", strerror(errno));
+        notice_failure(m, 0, "could not be started, because memfd_create or its file failed: %s",
+                       strerror(errno));
         guest_shared_close(&m->shared);
         m->shared = (struct guest_shared){.file = -1, .page = &no_page};
     }

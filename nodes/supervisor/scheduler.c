@@ -16,6 +16,7 @@
 #define SWITCH_ONE_IN 8
 #define CLOCK_READS 200 /* Between two calls, before reading the clock counts as one. */
 #define COMPUTING_S_MAX 10
+#define SLOWDOWN_MAX 100 /* Cpu time for each unit of virtual time, in the long term. */
 
 static uint64_t node_ns(const struct machine *m)
 {
@@ -75,6 +76,27 @@ static void check_computing(struct thread *t, uint64_t *since_ns)
                        "ran for %d s without waiting or any other system call, in thread %d (%s); "
                        "no other thread runs during such a loop",
                        COMPUTING_S_MAX, t->id, t->name);
+    }
+}
+
+/* A loop that reads the clock, or that its runtime preempts, makes a call now and then. It escapes
+ * check_computing(), while virtual time almost stops. */
+static void check_slowdown(struct machine *m, uint32_t program)
+{
+    uint64_t cpu_ns = 0;
+    for (const struct process *process = m->processes; process; process = process->next) {
+        cpu_ns += process->first ? guest_cpu_ns(&process->first->guest) : 0;
+    }
+    const uint64_t allowed_ns = SLOWDOWN_MAX * (now_ns(m) - m->pace.now_ns);
+    m->pace.excess_ns += cpu_ns - smaller(cpu_ns, m->pace.cpu_ns);
+    m->pace.excess_ns -= smaller(m->pace.excess_ns, allowed_ns);
+    m->pace.cpu_ns = cpu_ns;
+    m->pace.now_ns = now_ns(m);
+    if (m->pace.excess_ns > COMPUTING_S_MAX * SIM_S) {
+        notice_failure(m, program,
+                       "computed for more than %d s while virtual time almost stopped; it probably "
+                       "has a loop that never waits",
+                       COMPUTING_S_MAX);
     }
 }
 
@@ -225,8 +247,10 @@ static uint64_t run_slice(struct machine *m)
         step(t);
         debugger_look(m);
         check_files(m, program);
-        if (guest_ticks() != m->looked_at_tick) {
+        if (guest_ticks() != m->pace.tick) {
+            m->pace.tick = guest_ticks();
             check_memory(m, program);
+            check_slowdown(m, program);
         }
     }
     return m->failed ? SIM_NEVER : now_ns(m);

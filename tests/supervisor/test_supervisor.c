@@ -158,7 +158,8 @@ Test(supervisor, a_step_of_the_clock_moves_a_deadline_on_the_wall_clock)
     rig_commands[0] = "while sleep 1; do :; done & " PROBE " sleep_until_wall";
     stage_fault(&stage, SIM_FAULT_CLOCK_STEP, 0, SIM_S, 0)->amount = 10 * SIM_S;
     rig_run(&stage, 1);
-    EXPECT_OUTPUT(0, "woke at 20 s\n" ENDED);
+    EXPECT_OUTPUT(0, "woke at 20 s\nended: exited with code 0 and left a daemon (it must stay in "
+                     "the foreground)\n");
 }
 
 Test(supervisor, a_pause_stops_all_threads)
@@ -399,6 +400,11 @@ Test(supervisor, an_unknown_call_is_refused_and_named_once)
 Test(supervisor, an_endless_loop_is_diagnosed)
 {
     EXPECT_IN(rig_once(PROBE " spin", 1), "failed: ran for 10 s without waiting");
+}
+
+Test(supervisor, a_loop_with_rare_calls_is_diagnosed)
+{
+    EXPECT_IN(rig_once(PROBE " spin_with_calls", 1), "while virtual time almost stopped");
 }
 
 Test(supervisor, limits_name_their_cause_and_leave_no_process)

@@ -232,6 +232,12 @@ struct machine {
     uint64_t busy_lines; /* and its output in that time. */
     uint64_t printed_bytes;
     uint64_t looked_at_tick;
+    struct {
+        uint64_t tick;      /* Of the last look at the next two. */
+        uint64_t cpu_ns;    /* Real, of all processes. */
+        uint64_t now_ns;    /* Virtual. */
+        uint64_t excess_ns; /* Cpu time that no progress of virtual time has made up for. */
+    } pace;
     bool refused[GUEST_CALLS];
     uint8_t *buffer; /* TRANSFER_BYTES */
 };

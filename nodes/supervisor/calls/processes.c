@@ -70,10 +70,22 @@ void process_leave_vfork(struct machine *m, struct process *process)
     }
 }
 
+static bool has_survivor(const struct machine *m, const struct process *ended)
+{
+    const struct process *other = m->processes;
+    while (other && (other == ended || !other->first || other->program != ended->program)) {
+        other = other->next;
+    }
+    return other != NULL;
+}
+
 static void report_end(struct machine *m, const struct process *process)
 {
-    char text[80];
-    if (WIFEXITED(process->status)) {
+    char text[100];
+    if (process->status == 0 && has_survivor(m, process)) {
+        (void)snprintf(text, sizeof text,
+                       "exited with code 0 and left a daemon (it must stay in the foreground)");
+    } else if (WIFEXITED(process->status)) {
         (void)snprintf(text, sizeof text, "exited with code %d", WEXITSTATUS(process->status));
     } else {
         (void)snprintf(text, sizeof text, "was killed by signal %d (%s)", process->status,

@@ -114,7 +114,15 @@ static void reset_signals(void)
     (void)syscall(SYS_rt_sigprocmask, SIG_SETMASK, none, NULL, 8);
 }
 
-enum refusal { REFUSED_NOTHING, REFUSED_PTRACE, REFUSED_PERSONALITY, REFUSED_FILTER, REFUSED_PROC };
+enum refusal {
+    REFUSED_NOTHING,
+    REFUSED_PTRACE,
+    REFUSED_PERSONALITY,
+    REFUSED_FILTER,
+    REFUSED_FORK,
+    REFUSED_MEMORY,
+    REFUSED_PROC
+};
 
 static _Noreturn void become_guest(pid_t supervisor, int shared, char *const *arguments,
                                    char *const *environment)
@@ -184,14 +192,27 @@ static enum refusal start_shell(struct guest *guest, int shared, const char *com
                          PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK);
         (void)ptrace(PTRACE_CONT, child, NULL, NULL);
     }
-    return REFUSED_PTRACE;
+    return child < 0 ? REFUSED_FORK : REFUSED_PTRACE;
+}
+
+/* Some containers allow ptrace, but not the calls that copy a guest's memory. */
+static bool reaches_memory(struct guest *guest)
+{
+    uint64_t word;
+    (void)ptrace(PTRACE_GETREGS, guest->id, NULL, &guest->registers);
+    return guest_read(guest, guest->registers.rsp, &word, sizeof word) &&
+           guest_write(guest, guest->registers.rsp, &word, sizeof word);
 }
 
 const char *guest_unavailable(void)
 {
     static const char *const reasons[] = {
         [REFUSED_PTRACE] = "this system does not allow ptrace; a container needs "
-                           "--cap-add=SYS_PTRACE, and kernel.yama.ptrace_scope must be 0 or 1",
+                           "--cap-add=SYS_PTRACE, and kernel.yama.ptrace_scope must be 0 or 1. "
+                           "Fallacy must not run under strace -f",
+        [REFUSED_FORK] = "this system refused to create another process; see `ulimit -u`",
+        [REFUSED_MEMORY] = "this system does not allow process_vm_readv and process_vm_writev; a "
+                           "container needs --cap-add=SYS_PTRACE",
         [REFUSED_PERSONALITY] = "this system does not allow turning off address randomisation; a "
                                 "container needs --security-opt seccomp=unconfined",
         [REFUSED_FILTER] = "this system does not allow seccomp filters, or has no /bin/sh",
@@ -202,6 +223,7 @@ const char *guest_unavailable(void)
         struct guest guest;
         refusal = (int)start_shell(&guest, STDERR_FILENO, "", (const char *const[]){NULL});
         if (refusal == REFUSED_NOTHING) {
+            refusal = reaches_memory(&guest) ? REFUSED_NOTHING : REFUSED_MEMORY;
             guest_kill(&guest);
         }
     }

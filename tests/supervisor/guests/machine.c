@@ -180,6 +180,15 @@ static void spin(void)
     }
 }
 
+static void spin_with_calls(void)
+{
+    for (;;) {
+        for (volatile int i = 0; i < 10000000; i = i + 1) {
+        }
+        (void)syscall(SYS_getppid);
+    }
+}
+
 static void fill_memory(void)
 {
     for (;;) {
@@ -211,6 +220,7 @@ const struct probe machine_probes[] = {{"chance", chance},
                                        {"udp_receiver", udp_receiver},
                                        {"udp_sender", udp_sender},
                                        {"spin", spin},
+                                       {"spin_with_calls", spin_with_calls},
                                        {"fill_memory", fill_memory},
                                        {"fork_always", fork_always},
                                        {"unknown_call", unknown_call},
