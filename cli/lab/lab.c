@@ -275,12 +275,18 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
     lab->cells[lab->cell].limited = result.limited;
     memcpy(lab->cells[lab->cell].limit_detail, result.limit_detail, SIM_DETAIL_MAX);
     lab->cells[lab->cell].findings = findings_of(lab, &scenario->plan, &result);
-    const bool failed = result.failed;
-    sweep_result_release(&result);
-    if (failed) {
+    int end = EXIT_MET;
+    if (result.failed) {
         errors_add("could not start a worker process");
+        end = EXIT_FAULT;
+    } else if (result.gave_up ||
+               (result.unrunnable > 0 && result.unrunnable == result.seeds_done)) {
+        errors_in(scenario->file, 0, "seed %" PRIu64 ": %s", result.limited_seed,
+                  result.limit_detail);
+        end = EXIT_INPUT;
     }
-    return failed ? EXIT_FAULT : EXIT_MET;
+    sweep_result_release(&result);
+    return end;
 }
 
 /* Build the settings of a cell, as arguments of --set. */

@@ -20,6 +20,7 @@
 
 #define JOBS_MAX 256
 #define NO_SEED UINT64_MAX
+#define TRIAL_SEEDS 3 /* The sweep stops if a server cannot be run in any of its first seeds. */
 
 /* Memory shared by all processes. */
 struct board {
@@ -156,6 +157,7 @@ struct sweep {
     struct board *board;
     struct worker workers[JOBS_MAX];
     uint64_t *hashes; /* By seed, in order; 0 where it is not known. */
+    uint32_t failed_trials;
 };
 
 static bool start_worker(struct sweep *sweep, uint32_t job)
@@ -220,6 +222,14 @@ static void arrived(struct sweep *sweep, const struct sweep_outcome *outcome)
         result->limited_seed = outcome->seed;
         memcpy(result->limit_detail, outcome->limit_detail, sizeof result->limit_detail);
     }
+    const uint64_t first = sweep->request->first_seed;
+    if (outcome->impossible && outcome->limit == SIM_LIMIT_PROGRAM) {
+        result->unrunnable++;
+        sweep->failed_trials += outcome->seed - first < TRIAL_SEEDS;
+        result->gave_up = sweep->failed_trials == TRIAL_SEEDS;
+    } else {
+        result->others_unmet += !outcome->met;
+    }
     if (sweep->request->arrived) {
         sweep->request->arrived(sweep->request->context, outcome);
     }
@@ -236,7 +246,7 @@ static void worker_gone(struct sweep *sweep, uint32_t job)
     worker->pid = 0;
     const uint64_t at = atomic_load(&sweep->board->at[job]);
     /* It may have died after sending the outcome, but before marking the seed as done. */
-    if (at != NO_SEED && sweep->hashes[at] == 0 && !interrupt_signal) {
+    if (at != NO_SEED && sweep->hashes[at] == 0 && !interrupt_signal && !sweep->result->gave_up) {
         struct sweep_outcome *dead = outcome_new(sweep->request, sweep->request->first_seed + at);
         if (dead) {
             dead->signal = WIFSIGNALED(status) ? WTERMSIG(status) : SIGKILL;
@@ -296,7 +306,7 @@ static void collect(struct sweep *sweep)
         if (count == 0) {
             return;
         }
-        if (interrupted()) {
+        if (interrupted() || sweep->result->gave_up) {
             stop_workers(sweep);
         }
         const int ready = poll(polls, count, 100);
@@ -335,7 +345,7 @@ static void conclude(struct sweep *sweep)
             result->met = false;
         }
     }
-    result->interrupted = interrupted();
+    result->interrupted = interrupted() || (result->gave_up && result->seeds_done < count);
     for (uint32_t i = 0; i < sweep->request->scenario->over_seeds_count; i++) {
         result->met &= tally_judge(result->over_seeds, i).met;
     }

@@ -77,13 +77,16 @@ struct sweep_result {
     uint64_t seeds_done;
     uint64_t hash; /* Over all seeds in order; independent of `jobs`. */
     uint64_t events;
-    bool interrupted;           /* By a signal. */
+    bool interrupted;           /* By a signal, or because it gave up. */
+    bool gave_up;               /* A program could not be run in any of the first seeds. */
     bool met;                   /* Every seed met what is expected, and `sometimes` happened. */
     bool failed;                /* No worker could be started. */
     struct sweep_tally *checks; /* Of the plan's checks, in their order. */
     struct tally *over_seeds;   /* For tally_judge(). */
     struct sweep_outcome **findings; /* In order of seed. */
     size_t finding_count;
+    uint64_t unrunnable;               /* Seeds in which a program could not be run, */
+    uint64_t others_unmet;             /* and other seeds that did not meet an expectation. */
     uint64_t limited;                  /* Seeds that reached a limit, */
     uint64_t limited_seed;             /* the lowest of them, */
     char limit_detail[SIM_DETAIL_MAX]; /* and how far it got. */

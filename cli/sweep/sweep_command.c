@@ -130,6 +130,11 @@ static int report(const struct sweep_words *words, const struct sweep_report *r)
     if (words->junit && !sweep_report_junit(r, words->junit)) {
         return EXIT_INPUT;
     }
+    if (r->result->unrunnable > 0 && r->result->others_unmet == 0) {
+        errors_in(words->file, 0, "seed %" PRIu64 ": %s", r->result->limited_seed,
+                  r->result->limit_detail);
+        return EXIT_INPUT;
+    }
     return r->result->met ? EXIT_MET : EXIT_UNMET;
 }
 

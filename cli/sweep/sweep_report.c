@@ -239,7 +239,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
             result->interrupted ? "Stopped: " : "", result->seeds_done, seconds,
             (double)result->seeds_done / seconds, (double)result->events / 1e6 / seconds,
             result->finding_count, result->limited ? " or limits" : "", result->hash);
-    if (result->seeds_done == 0) {
+    if (result->seeds_done == result->unrunnable) {
         fputs("No seed ran to its end, so there is no verdict.\n", stream);
         return;
     }

@@ -66,8 +66,9 @@ void sim_world_stop_text(const struct sim_world *world, char text[SIM_DETAIL_MAX
 {
     const enum sim_limit limit = sim_world_limit(world);
     text[0] = '\0';
-    sim_append(text, SIM_DETAIL_MAX, "the run stopped early at %s, after %" PRIu64 " events%s",
+    sim_append(text, SIM_DETAIL_MAX, "the run stopped early at %s, after %" PRIu64 " event%s%s",
                sim_measure_text(world->now_ns, SIM_UNIT_NS, (char[32]){0}), world->trace.count,
+               SIM_PLURAL(world->trace.count),
                limit == SIM_LIMIT_NONE ? world->cut_short_by : ", because ");
     switch (limit) {
     case SIM_LIMIT_EVENTS:
