@@ -12,6 +12,7 @@
 #include "cli/common/options.h"
 #include "cli/common/shell_word.h"
 #include "nodes/registry.h"
+#include "nodes/server/extension.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
@@ -385,7 +386,7 @@ static int list_checks(struct listing *listing)
         put_row(listing, sim_check_infos[c].name, sim_check_infos[c].summary);
     }
     size_t count;
-    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
     for (size_t i = 0; i < count; i++) {
         char head[64];
         (void)snprintf(head, sizeof head, "Node kind %s", kinds[i]->name);
@@ -446,7 +447,7 @@ static void put_figures(struct listing *listing, const struct sim_node_kind *kin
 static int list_measures(struct listing *listing)
 {
     size_t count;
-    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
     listing->head = "For the whole run";
     put_metrics(listing, false);
     listing->head = "For the whole run, and for each group, zone and workload: GROUP.acked, "
@@ -464,7 +465,7 @@ static int list_operations(struct listing *listing)
         put_operation(listing, &sim_operation_types[f]);
     }
     size_t count;
-    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
     for (size_t i = 0; i < count; i++) {
         char head[64];
         (void)snprintf(head, sizeof head, "Node kind %s", kinds[i]->name);

@@ -11,14 +11,13 @@ const char node_registry_libraft[] = FALLACY_LIBRAFT;
 const char node_registry_libraft[] = "";
 #endif
 
-#define KINDS_MAX 128
 #define KIND(name) &name##_kind,
-static const struct sim_node_kind *kinds[KINDS_MAX] = {FALLACY_KINDS};
+static const struct sim_node_kind *kinds[NODE_REGISTRY_MAX] = {FALLACY_KINDS};
 #undef KIND
 
 const struct sim_node_kind *const *node_registry_kinds(size_t *count)
 {
-    for (*count = 0; *count < KINDS_MAX && kinds[*count]; ++*count) {
+    for (*count = 0; *count < NODE_REGISTRY_MAX && kinds[*count]; ++*count) {
     }
     return kinds;
 }
@@ -27,7 +26,7 @@ bool node_registry_add(const struct sim_node_kind *kind)
 {
     size_t count;
     (void)node_registry_kinds(&count);
-    if (count == KINDS_MAX) {
+    if (count == NODE_REGISTRY_MAX) {
         return false;
     }
     kinds[count] = kind;
@@ -36,7 +35,7 @@ bool node_registry_add(const struct sim_node_kind *kind)
 
 const struct sim_node_kind *node_registry_find(const char *name)
 {
-    for (size_t i = 0; i < KINDS_MAX && kinds[i]; i++) {
+    for (size_t i = 0; i < NODE_REGISTRY_MAX && kinds[i]; i++) {
         if (strcmp(kinds[i]->name, name) == 0) {
             return kinds[i];
         }

@@ -4,6 +4,8 @@
 
 #include "sim/node.h"
 
+#define NODE_REGISTRY_MAX 128
+
 /* The kind called `name`; NULL if there is none in this build. */
 const struct sim_node_kind *node_registry_find(const char *name);
 

@@ -40,10 +40,6 @@ scenarios_portable = files(
   'src/run/inevitable.c',
   'src/run/outcome.c',
   'src/run/runner.c',
-  'src/schema/schema.c',
-  'src/schema/schema_faults.c',
-  'src/schema/schema_keys.c',
-  'src/schema/schema_nodes.c',
   'src/text/csv.c',
   'src/text/decode.c',
   'src/text/properties.c',
@@ -68,6 +64,10 @@ endif
 
 scenarios_native = files(
   'src/load/inputs/read_input.c',
+  'src/schema/schema.c',
+  'src/schema/schema_faults.c',
+  'src/schema/schema_keys.c',
+  'src/schema/schema_nodes.c',
   'src/servers/cache.c',
   'src/servers/description.c',
   'src/servers/load_server.c',

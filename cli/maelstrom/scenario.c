@@ -9,6 +9,9 @@
 #define START_MS 1000 /* Programs have this long to start before the time limit counts. */
 #define TIMEOUT_MS 5000
 #define KEYS 3
+#define MESSAGE_LIMIT                                                                              \
+    5000 /* A second, for a node; each operation adds two for each other node.                     \
+          */
 
 static bool is(const struct maelstrom_test *test, const char *workload)
 {
@@ -50,6 +53,8 @@ static void write_nodes(const struct maelstrom_test *test, FILE *stream)
                   test->node_count, command ? command : "null", test->first_id);
     cJSON_free(command);
     cJSON_Delete(text);
+    (void)fprintf(stream, ", \"message_limit\": %" PRIu64,
+                  MESSAGE_LIMIT + 2 * (test->node_count - 1) * (test->rate_ppm / SIM_PPM));
     if (is(test, "broadcast")) {
         (void)fprintf(stream, ", \"topology\": \"%s\"", test->topology);
     }

@@ -5,6 +5,7 @@
  * messages travel through the simulated network unchanged. */
 #include "nodes/process/process.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 #include "nodes/process/services.h"
 #include "nodes/process/topology.h"
 #include "nodes/process/workloads.h"
+#include "sim/plan/product.h"
 #include "sim/world/program.h"
 
 enum message { REQUEST, REPLY };
@@ -19,8 +21,9 @@ static const char *const message_names[] = {"message", "reply", NULL};
 
 enum timer { WAKE, TO_ITSELF, INIT, HALF_LINE };
 static const char *const timer_names[] = {"wake", "to_itself", "init", "half_line", NULL};
-#define INIT_NS (10 * SIM_S)       /* A program must have answered "init" by then. */
-#define HALF_LINE_NS SIM_S         /* A thread may wait briefly between two parts of a line. */
+#define BURST_MESSAGES 10000 /* A node may receive so many more than its message_limit allows. */
+#define INIT_NS (10 * SIM_S) /* A program must have answered "init" by then. */
+#define HALF_LINE_NS SIM_S   /* A thread may wait briefly between two parts of a line. */
 #define TO_ITSELF_NS (10 * SIM_US) /* Delay of a message from the program to itself. */
 
 enum fact { REPEATS };
@@ -81,6 +84,9 @@ static const struct sim_setting settings[] = {
      .minimum = -1,
      .summary = "absolute folders, separated by ':', in which the program changes real files, such "
                 "as coverage data"},
+    [PROCESS_MESSAGE_LIMIT] = {"message_limit", SIM_SETTING_COUNT, .maximum = 1000000000,
+                               .summary = "the run ends if a node keeps receiving more messages a "
+                                          "second than this from nodes and services; 0: no limit"},
 };
 
 /* A message of the program to itself, on its way. */
@@ -347,6 +353,27 @@ static void exchange(struct process_node *node, struct sim_env *env)
 
 /* ---- The kind ------------------------------------------------------------------------------ */
 
+/* Programs that pass messages around without end make a run take hours. */
+static void check_flood(struct process_node *node, struct sim_env *env)
+{
+    const uint64_t limit = (uint64_t)sim_setting(env, PROCESS_MESSAGE_LIMIT);
+    if (limit == 0) {
+        return;
+    }
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    const uint64_t gap_ns = SIM_S / limit;
+    node->flood_end_ns = (node->flood_end_ns > now_ns ? node->flood_end_ns : now_ns) + gap_ns;
+    if (node->flood_end_ns - now_ns > BURST_MESSAGES * gap_ns) {
+        char why[200];
+        (void)snprintf(why, sizeof why,
+                       "receives more than %" PRIu64
+                       " messages a second. The programs probably pass "
+                       "messages around without end; if not, raise the setting \"message_limit\"",
+                       limit);
+        sim_give_up(env, why);
+    }
+}
+
 static void open_letter(struct process_node *node, struct sim_env *env)
 {
     struct letter *letter = node->letters;
@@ -364,6 +391,7 @@ static void handle(struct process_node *node, struct sim_env *env, const struct 
         if (event->protocol) { /* A service has sent it. */
             count_message(env, false);
         }
+        check_flood(node, env);
         host_input(node->host, (const char *)event->data, event->size_bytes);
     } else if (event->kind == SIM_EVENT_OPERATION) {
         requests_add(node, env, event->operation);

@@ -16,6 +16,7 @@ enum process_setting {
     PROCESS_CPUS,
     PROCESS_MEMORY,
     PROCESS_OPEN_FOLDERS,
+    PROCESS_MESSAGE_LIMIT,
 };
 
 enum process_stage {
@@ -31,10 +32,11 @@ struct process_node {
     struct asked *asked;    /* The latest operation of each session. */
     struct letter *letters; /* Messages to itself; the first to arrive comes first. */
     struct consumers consumers;
-    bool in_line;         /* It has waited since it began its unfinished line of output. */
-    bool panicked;        /* `last_words` is the first line of a Go panic. */
-    char last_words[200]; /* The line of standard error that best explains an exit. */
-    char problem[400];    /* Why the node has failed; "" if it has not. */
+    uint64_t flood_end_ns; /* When its messages would have arrived at the rate of message_limit. */
+    bool in_line;          /* It has waited since it began its unfinished line of output. */
+    bool panicked;         /* `last_words` is the first line of a Go panic. */
+    char last_words[200];  /* The line of standard error that best explains an exit. */
+    char problem[400];     /* Why the node has failed; "" if it has not. */
 };
 
 /* The run ends when the event is over. Only the first problem counts. */

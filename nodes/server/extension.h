@@ -39,6 +39,10 @@ extern const struct server_extension etcd_extension;
 /* NULL if there is none of this name. */
 const struct server_extension *server_extension_find(const char *name);
 
+/* For lists and the schema: all registered kinds, and then one for each extension, which has only a
+ * name, operations and checks. The next call overwrites the array. */
+const struct sim_node_kind *const *server_kinds_with_extensions(size_t *count);
+
 /* The extension "log" has this one operation. */
 #define SERVER_READ_LOG SIM_FUNCTION_OWN
 

@@ -1,6 +1,10 @@
 /* The list of extensions, and the one that all message logs share. */
 #include "nodes/server/extension.h"
 
+#include <stdio.h>
+
+#include "nodes/registry.h"
+
 /* A poll cannot serve as a final read, because it continues where its client was. */
 static const struct sim_operation_type log_operations[] = {
     {"read_log", "Reads a whole log.", .key = {"key"}, .result = "values", .reads = true,
@@ -44,4 +48,27 @@ const struct server_extension *server_extension_find(const char *name)
         extension++;
     }
     return *extension;
+}
+
+const struct sim_node_kind *const *server_kinds_with_extensions(size_t *count)
+{
+    enum { EXTENSION_COUNT = sizeof extensions / sizeof *extensions - 1 };
+    static const struct sim_node_kind *all[NODE_REGISTRY_MAX + EXTENSION_COUNT];
+    static struct sim_node_kind kinds[EXTENSION_COUNT];
+    static char names[EXTENSION_COUNT][48];
+    const struct sim_node_kind *const *registered = node_registry_kinds(count);
+    for (size_t i = 0; i < *count; i++) {
+        all[i] = registered[i];
+    }
+    for (size_t i = 0; i < EXTENSION_COUNT; i++) {
+        (void)snprintf(names[i], sizeof names[i], "server, with the extension %s",
+                       extensions[i]->name);
+        kinds[i] = (struct sim_node_kind){.name = names[i],
+                                          .operations = extensions[i]->operations,
+                                          .operation_count = extensions[i]->operation_count,
+                                          .checks = extensions[i]->checks,
+                                          .check_count = extensions[i]->check_count};
+        all[(*count)++] = &kinds[i];
+    }
+    return all;
 }

@@ -119,6 +119,8 @@ for line in sys.stdin:
         send(me, message["src"], {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"]})
     elif request["type"] == "copy":
         elements.append(request["message"])
+        if "circulates" in bugs:
+            send(me, message["src"], request)
     elif me != nodes[0] and workload not in ("broadcast", "kafka") and "alone" not in bugs:
         send(message["src"], nodes[0], request)
     else:

@@ -68,6 +68,11 @@ Test(maelstrom, a_program_may_fail_polls_of_unknown_logs)
     EXPECT_EXIT(0, ONE "-w kafka kafka needs_logs");
 }
 
+Test(maelstrom, messages_that_circulate_end_the_run)
+{
+    EXPECT_EXIT(2, TWO "-w broadcast broadcast circulates", "pass messages around without end");
+}
+
 Test(maelstrom, wrong_results_are_invalid)
 {
     EXPECT_EXIT(1, ONE "-w echo echo shouts", "violated echoed", "Analysis invalid!");

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "nodes/registry.h"
+#include "nodes/server/extension.h"
 
 /* ---- What clients ask for ------------------------------------------------------------------ */
 
@@ -80,7 +81,7 @@ void schema_operations(cJSON *defs)
     const struct sim_node_kind all_objects = {.objects = UINT32_MAX};
     put_asked(operations, step, &all_objects);
     size_t count;
-    const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
+    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
     for (size_t i = 0; i < count; i++) {
         const struct sim_node_kind own = {.operations = kinds[i]->operations,
                                           .operation_count = kinds[i]->operation_count};
@@ -200,15 +201,19 @@ void schema_kinds(cJSON *defs)
             schema_all_names(defs, "message_name", kind->protocols[k]->messages);
         }
         schema_all_names(defs, "command_name", kind->commands);
+        for (uint32_t k = 0; k < kind->fact_count; k++) {
+            schema_name(defs, "fact_name", kind->facts[k].name);
+            schema_all_names(defs, "fact_word", kind->facts[k].values);
+        }
+    }
+    kinds = server_kinds_with_extensions(&count);
+    for (size_t i = 0; i < count; i++) {
+        const struct sim_node_kind *kind = kinds[i];
         for (uint32_t k = 0; k < kind->check_count; k++) {
             schema_name(defs, "check", kind->checks[k].name);
         }
         for (uint32_t k = 0; sim_kind_figure(kind, k); k++) {
             schema_name(defs, "measure", sim_kind_figure(kind, k)->name);
-        }
-        for (uint32_t k = 0; k < kind->fact_count; k++) {
-            schema_name(defs, "fact_name", kind->facts[k].name);
-            schema_all_names(defs, "fact_word", kind->facts[k].values);
         }
     }
 }
