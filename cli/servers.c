@@ -71,10 +71,9 @@ static bool fetch(const struct server_description *description, const char *vers
     if (!cache_folder()[0]) {
         return errors_add("there is no folder for the cache; set FALLACY_CACHE or HOME");
     }
-    if (cache_find(description->name, version, release)) {
-        return true;
+    if (!cache_find(description->name, version, release)) { /* Else the script verifies it. */
+        errors_note("fetching %s; this may take a few minutes", description->name);
     }
-    errors_note("fetching %s; this may take a few minutes", description->name);
     char *sources = cJSON_PrintUnformatted(description->sources);
     const bool ran = sources ? run_script(release->folder, version, sources) : errors_no_memory();
     cJSON_free(sources);

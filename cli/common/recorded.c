@@ -109,10 +109,12 @@ static bool open_file(struct recorded *recorded, const char *file, bool sweep)
         return false;
     }
     if (!recorded_parse(&recorded->scenario, file, run)) {
-        errors_in(
-            file, 0,
-            "the scenario of this recording, made by version %s, does not load in version %s:",
-            run->version, FALLACY_VERSION);
+        if (recorded->scenario.error_count != recorded->scenario.untrusted_count) {
+            errors_in(
+                file, 0,
+                "the scenario of this recording, made by version %s, does not load in version %s:",
+                run->version, FALLACY_VERSION);
+        }
         return errors_of_scenario(&recorded->scenario);
     }
     recorded_note_present_files(&recorded->scenario, run);

@@ -130,7 +130,7 @@ static void expand(const struct expansion *e, const char *text, uint32_t place, 
         }
         for (uint32_t i = 0; which == PEERS && i < sim_group_size(e->env); i++) {
             (void)fputs(i > 0 ? description->peer_separator : "", e->out);
-            expand(e, description->peer, i, DEPTH_MAX - 1);
+            expand(e, description->peer, i, depth < DEPTH_MAX - 1 ? DEPTH_MAX - 1 : DEPTH_MAX);
         }
         expand(e, put_value(e, which, place), place, depth + 1);
         at += length;

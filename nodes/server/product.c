@@ -14,6 +14,14 @@ const struct server_product *server_product_of(const struct sim_node_kind *kind)
 
 static bool compile(regex_t *compiled, const char *pattern, char *problem, size_t size_bytes)
 {
+    for (const char *at = strchr(pattern, '\\'); at && at[1]; at = strchr(at + 2, '\\')) {
+        if (at[1] == 'd') { /* regcomp() would take it for the letter. */
+            (void)snprintf(problem, size_bytes,
+                           "the pattern \"%.80s\" has \\d, which POSIX lacks; write [0-9]",
+                           pattern);
+            return false;
+        }
+    }
     const int error = regcomp(compiled, pattern, REG_EXTENDED);
     if (error) {
         char why[80];

@@ -202,6 +202,7 @@ def test_wrong_settings_are_refused_before_the_run():
 def test_a_wrong_description_is_refused():
     for keys, part in [('"prot": 1', 'product.json:1:42: there is no key "prot"; did you mean "port"?'),
                        ('"log": [{"match": "("}]', 'the pattern "(" is invalid'),
+                       (r'"log": [{"match": "term \\d+"}]', "write [0-9]"),
                        ('"checks": ["fast"]', 'there is no check "fast"'),
                        ('"files": {"a": ""}', "must begin with /")]:
         Path("product.json").write_text('{"name": "a", "command": "true", ' + keys + "}")
@@ -217,6 +218,38 @@ def test_a_server_that_cannot_work_is_no_finding():
     refused({"product": TOY}, "does not support the operation cas", clients=[{"operations": {"cas": 1}}])
 
 
+def test_a_placeholder_may_contain_itself():
+    Path("product.json").write_text('{"name": "a", "command": "echo {peers}; exit 3", "peer": "a{peers}"}')
+    refused({"product": "product.json"}, "exited with code 3 before it listened: aa{peers}", clients=[])
+
+
+def test_a_daemon_is_told_to_stay_in_the_foreground():
+    refused({"command": "sleep 100 & exit 0"}, "must stay in the foreground")
+
+
+def test_a_sweep_and_a_lab_stop_if_the_server_cannot_work():
+    file = scenario({"command": "true; exit 3"})
+    result = fallacy("sweep", file, "--trust", "--seeds", "1..1000", "--jobs", 1, "--json", code=2)
+    assert 3 <= result["seeds"] < 100 and result["stopped"] and not result["met"], result
+    assert "no verdict" in fallacy("sweep", file, "--trust", "--seeds", "1..2", code=2)
+    assert "exited with code 3" in fallacy("lab", file, "--trust", "--vary", "nodes[0].config.cpus=1,2",
+                                           "--seeds", "1..2", code=2)
+
+
+def test_a_recording_without_trust_asks_only_for_that():
+    run(toy(), "--out", "r.db")
+    output = fallacy("replay", "r.db", code=2)
+    assert "add --trust" in output and "does not load" not in output, output
+
+
+def test_extensions_are_listed():
+    schema = fallacy("list", "schema")
+    for topic in ("operations", "checks"):
+        rows = fallacy("list", topic, "--json")[topic]
+        names = [row["name"] for row in rows if row["section"].endswith("extension etcd")]
+        assert names and all(f'"{name}"' in schema for name in names), names
+
+
 # ---- fallacy servers
 
 
@@ -230,12 +263,32 @@ def test_get_names_what_is_missing():
     assert fallacy("servers", "list", "--json", **alone)["releases"] == []
 
 
-def test_two_gets_at_once_fetch_once():
+def test_get_refuses_malformed_sources():
+    Path("product.json").write_text('{"name": "a", "command": "true", '
+                                    '"sources": [{"from": "maven", "default": "1", "artifacts": ["a"]}]}')
+    output = fallacy("servers", "get", "product.json", code=2, FALLACY_CACHE=os.getcwd())
+    assert "wrong form" in output and "Traceback" not in output, output
+
+
+def mock_maven():
     os.mkdir("bin")
     Path("bin/mvn").write_text(f"#!/bin/sh\necho called >>'{os.getcwd()}/calls'\nsleep 0.3\n"
                                "mkdir release/jars && echo jar >release/jars/a.jar\n")
     os.chmod("bin/mvn", 0o755)
-    mock = {"FALLACY_CACHE": os.getcwd(), "PATH": os.path.abspath("bin") + ":" + os.environ["PATH"]}
+    return {"FALLACY_CACHE": os.getcwd(), "PATH": os.path.abspath("bin") + ":" + os.environ["PATH"]}
+
+
+def test_get_repairs_a_damaged_release():
+    mock = mock_maven()
+    jar = Path(fallacy("servers", "get", "kafka", "--json", **mock)["folder"], "jars/a.jar")
+    for damage in (jar.unlink, lambda: jar.write_text("cut"), jar.parent.with_name("release.json").unlink):
+        damage()
+        assert "is damaged" in fallacy("servers", "get", "kafka", **mock) and jar.read_text() == "jar\n"
+    assert "damaged" not in fallacy("servers", "get", "kafka", **mock)
+
+
+def test_two_gets_at_once_fetch_once():
+    mock = mock_maven()
     both = [subprocess.Popen([PROGRAM, "servers", "get", "kafka"], env={**os.environ, **mock},
                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for _ in range(2)]
     assert [each.wait() for each in both] == [0, 0] and Path("calls").read_text() == "called\n"

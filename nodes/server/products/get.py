@@ -157,17 +157,29 @@ def choose(sources: list[Source], wanted: str, work: Path) -> tuple[Source, str]
 
 def digest_of(release: Path) -> str:
     digest = hashlib.sha256()
-    for path in sorted(path for path in release.rglob("*") if path.is_file()):
+    about = release / "release.json"
+    for path in sorted(path for path in release.rglob("*") if path.is_file() and path != about):
         digest.update(f"{path.relative_to(release)}\0{path.stat().st_size}\0".encode() + path.read_bytes())
     return digest.hexdigest()
 
 
+def is_intact(folder: Path) -> bool:
+    try:
+        return bool(json.loads((folder / "release.json").read_text())["sha256"] == digest_of(folder))
+    except (OSError, ValueError, KeyError, TypeError):
+        return False
+
+
 def get(folder: Path, wanted: str, sources: list[Source]) -> None:
+    if is_intact(folder):  # The cache may be read-only.
+        return
     folder.parent.mkdir(parents=True, exist_ok=True)
     with open(folder.with_name(f".{folder.name}.lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if (folder / "release.json").exists():
+        if is_intact(folder):
             return
+        if folder.exists():
+            print(f"fallacy servers: {folder} is damaged, so it is fetched again", file=sys.stderr)
         work = folder.with_name(f".{folder.name}.work")
         shutil.rmtree(work, ignore_errors=True)  # A killed fetch may have left it.
         release = work / "release"
@@ -190,11 +202,17 @@ def main() -> int:
     os.umask(0o022)
     try:
         get(Path(sys.argv[1]).resolve(), sys.argv[2], json.loads(sys.argv[3]))
+    except PermissionError as failure:
+        print(f"cannot write to {failure.filename}; set FALLACY_CACHE to a folder of your own", end="")
+        return 2
     except (Failure, OSError) as failure:
         print(str(failure)[:1900], end="")
         return 2
     except KeyError as key:
         print(f"in the description's \"sources\", {key} is missing or unknown", end="")
+        return 2
+    except (IndexError, TypeError, ValueError, AttributeError) as error:
+        print(f"in the description's \"sources\", a value has the wrong form ({error})", end="")
         return 2
     except KeyboardInterrupt:
         return 130
