@@ -169,6 +169,9 @@ void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before); /* D
  * in the order of the calls. After a failed sync the writes that it covered may or may not be
  * durable. */
 void sim_disk_sync(struct sim_env *env, uint64_t token);
+/* Only while booting: sync at once what a killed process left in the cache. A node that recovers
+ * without this takes those records for durable. False if the sync fails. */
+SIM_NODISCARD bool sim_disk_sync_at_boot(struct sim_env *env);
 uint64_t sim_disk_begin(const struct sim_env *env, uint32_t file); /* First position. */
 uint64_t sim_disk_end(const struct sim_env *env, uint32_t file);   /* One past the last. */
 /* The record's bytes, NULL if there is none (a hole left by a fault). Valid until changed. */
@@ -465,6 +468,16 @@ struct sim_node_kind {
     const char *const *replies;
     /* Of a kind that runs a real server (sim/plan/product.h); else NULL. */
     const struct sim_product *product;
+    /* For `fallacy hunt`: the faults that it survives, and the settings that are legal together, as
+     * a JSON object (docs/hunt.md). NULL: cautious defaults. */
+    const char *hunting;
 };
+
+/* The text of a JSON value. The page never hunts, so its build leaves it out. */
+#ifdef SIM_WITHOUT_KNOB_SUMMARIES
+#define SIM_HUNTING(...) NULL
+#else
+#define SIM_HUNTING(...) #__VA_ARGS__
+#endif
 
 #endif

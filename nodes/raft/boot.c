@@ -44,8 +44,14 @@ void raft_boot(struct raft *r, struct sim_env *env)
     r->kv.without_sessions = raft_has_bug(r, RAFT_R16);
     raft_settings_read(&r->config, env);
     r->log.first = 1;
-    const bool sound = join_group(r, env) && !has_lost_disk(r, env) && raft_hard_recover(r, env) &&
-                       raft_snapshot_recover(r, env) && raft_log_recover(r, env);
+    const bool sound = join_group(r, env) && sim_disk_sync_at_boot(env) && !has_lost_disk(r, env) &&
+                       raft_hard_recover(r, env) && raft_snapshot_recover(r, env) &&
+                       raft_log_recover(r, env);
+    if (r->log.last < r->snapshot.index) { /* It has failed between its snapshot and its log. */
+        r->log.first = r->snapshot.index + 1;
+        r->log.before_term = r->snapshot.term;
+        r->log.last = r->log.durable = r->snapshot.index;
+    }
     raft_snapshot_schedule(r);
     /* A crash lost a write of the hard state, while entries of its term survived. Nothing was
      * promised in that term, so taking over its number is enough. */

@@ -93,6 +93,8 @@ bool sim_disk_is_done(const struct sim_disk *disk, uint64_t now_ns);
  * Failures?", USENIX ATC 2020). A sync that lied leaves its changes to the next one. */
 enum sim_status sim_disk_finish_sync(struct sim_disk *disk, uint64_t *token, uint32_t *records);
 
+bool sim_disk_is_dirty(const struct sim_disk *disk); /* Has it unsynced changes? */
+
 /* Power is cut: unsynced changes are lost, survive or are torn as the knobs say; syncs in progress
  * never finish (the owner must ignore their times). Returns the number of changes lost, the torn
  * one included. The cached image is then the durable one.

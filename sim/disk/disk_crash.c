@@ -110,6 +110,11 @@ uint32_t sim_disk_crash(struct sim_disk *disk)
     return lost;
 }
 
+bool sim_disk_is_dirty(const struct sim_disk *disk)
+{
+    return disk->changes.count > 0;
+}
+
 void sim_disk_forget_syncs(struct sim_disk *disk)
 {
     disk_list_drop_front(&disk->syncs, disk->syncs.count);

@@ -422,7 +422,9 @@ void sim_host_resume(struct sim_world *world, uint32_t node)
     env->cpu_busy_until_ns = sim_add_sat(world->now_ns, env->cpu_busy_until_ns);
     sim_world_record(world, SIM_REC_RESUME, node, SIM_NOBODY, 0, 0, 0, 0);
     /* Before the queued messages, so that the node can first notice that time has jumped. */
-    run_event(world, env, SIM_PEND_RESUME, 0, 0);
+    if (env->run_count == 0 || waiting_at(env, 0)->kind != SIM_PEND_BOOT) { /* It has started. */
+        run_event(world, env, SIM_PEND_RESUME, 0, 0);
+    }
     if (env->cpu_scheduled) {
         cpu_schedule(world, env); /* The interrupted work continues. */
     } else {

@@ -308,6 +308,21 @@ void sim_disk_sync(struct sim_env *env, uint64_t token)
     sim_world_push(world, done_ns, SIM_PEND_SYNCED, env->id, env->incarnation, 0);
 }
 
+bool sim_disk_sync_at_boot(struct sim_env *env)
+{
+    uint64_t done_ns;
+    uint64_t token;
+    uint32_t records;
+    assert(env->syncs_pending == 0);
+    if (!sim_disk_is_dirty(env->disk)) {
+        return true;
+    }
+    enum sim_status status = sim_disk_begin_sync(env->disk, env->world->now_ns, 0, &done_ns);
+    status = status == SIM_OK ? sim_disk_finish_sync(env->disk, &token, &records) : status;
+    env->world->out_of_memory |= status == SIM_ENOMEM;
+    return status == SIM_OK;
+}
+
 uint64_t sim_disk_begin(const struct sim_env *env, uint32_t file)
 {
     return sim_disk_cached_begin(env->disk, file);

@@ -194,10 +194,11 @@ static void program_stopped(void *state)
     (void)state;
 }
 
+static const struct sim_node_kind program = {
+    .name = "program", .state_bytes = 8, .event = program_event, .stopped = program_stopped};
+
 static void run_program(uint32_t kind, const char *file)
 {
-    static const struct sim_node_kind program = {
-        .name = "program", .state_bytes = 8, .event = program_event, .stopped = program_stopped};
     load("\"nodes\": [{\"kind\": \"echo\", \"name\": \"n\", \"count\": 1}]",
          "{\"at\": \"1050ms\", \"after\": \"write\", \"crash\": \"n\", \"for\": \"250ms\"}");
     struct sim_fault *f = &scenario.plan.faults[0];
@@ -207,6 +208,18 @@ static void run_program(uint32_t kind, const char *file)
     f->tie.call = SIM_CALL_RENAME;
     (void)snprintf(f->tie.file, sizeof f->tie.file, "%s", file);
     run_plan();
+}
+
+Test(tied, a_node_that_is_paused_before_its_start_boots_first)
+{
+    load("\"nodes\": [{\"kind\": \"echo\", \"name\": \"n\", \"count\": 1}]",
+         "{\"at\": \"1s\", \"restart\": \"n\"}, "
+         "{\"at\": \"500ms\", \"before\": \"start\", \"pause\": \"n\", \"for\": \"1s\"}");
+    scenario.plan.nodes[0].kind = &program;
+    scenario.plan.check_count = 0;
+    run_plan();
+    cr_expect(story_says("n is paused just before it starts"));
+    cr_expect_eq(resumes, 0);
 }
 
 Test(tied, a_pattern_chooses_the_file)

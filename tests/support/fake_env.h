@@ -224,6 +224,12 @@ static inline void fake_copy_files(struct fake_file *to, const struct fake_file 
 }
 
 /* A node that asks for a second sync before the first has ended breaks its own rule. */
+bool sim_disk_sync_at_boot(struct sim_env *env)
+{
+    (void)env;
+    return true;
+}
+
 void sim_disk_sync(struct sim_env *env, uint64_t token)
 {
     assert(env->syncs_pending == 0);
