@@ -46,7 +46,23 @@ const struct command commands[] = {
             "unless an unexpected violation came first."),
      LINES("run " RAFT, "run " RAFT " --seed 7 --set 'nodes[0].count=3' --out run.db"),
         command_run, true},
-    {running, "sweep", "SCENARIO --seeds A..B [OPTION]...",
+    {running, "hunt", "SCENARIO [OPTION]...",
+     "Searches a system for bugs, and saves each as a regression test.",
+     OPTIONS({"for", "DURATION", "how long to search, such as 10min (default: 1min; with --seeds, no limit)"},
+        {"out", "FOLDER", "where to save the findings (default: findings)"},
+        {"findings", "N", "stop at so many findings (default: 64)"},
+        {"budget", "N", "events to spend on the test of each finding (default: 40 million); 0 saves "
+            "only the failing run"},
+        {"seeds", "A..B", "the first and the last seed (default: from 1 on)"},
+        {"shard", "I/N", "search only part I of N of the seeds, as in sweep"},
+        JOBS, SET, CODE, JSON),
+     LINES("The scenario needs only \"nodes\". Each seed draws the faults, the clients, the sizes and "
+            "the settings that the scenario leaves open, within what the node kinds promise to survive.",
+        "Each finding is saved as a test for `sweep`, with a shrunk scenario, an explanation and a "
+            "page. Ctrl-C keeps the failing run of each finding.",
+        "The exit code is 1 if there is a finding, and 2 if the system does not work without faults."),
+     NULL, command_hunt, true},
+    {running, "sweep", "SCENARIO --seeds A..B [OPTION]... | TEST|FOLDER... [OPTION]...",
      "Runs many seeds in parallel, and groups the failures by check.",
      OPTIONS({"seeds", "A..B", "the first and the last seed"},
         {"shard", "I/N", "run only part I of N, counted from 0; auto/N takes I from the task of a "
@@ -54,7 +70,9 @@ const struct command commands[] = {
         JOBS, SET,
         {"out", "FILE.db", "record the verdicts and measures of every seed"},
         {"junit", "FILE.xml", "write a JUnit report"}, CODE, JSON),
-     LINES("Ctrl-C stops the sweep and reports the seeds that have finished. The output files are "
+     LINES("Without --seeds, it runs regression tests, as `hunt` and `shrink --test` write them: "
+            "each file names its own seeds, and a folder stands for its .json files.",
+        "Ctrl-C stops the sweep and reports the seeds that have finished. The output files are "
             "then named FILE.partial.",
         "A crashed worker counts as a failure of its seed. A run that reaches the scenario's "
             "max_events or memory is cut short, and its undecided checks are unknown.",
@@ -91,6 +109,8 @@ const struct command commands[] = {
      "Reduces a failing run to a small scenario that fails in the same way.",
      OPTIONS({"out", "FILE.json", "output file; updated whenever a smaller scenario is found"},
         SEED, SET,
+        {"test", NULL, "write a regression test that fails with many seeds, instead of the "
+            "smallest scenario"},
         {"check", "NAME", "the check that must still fail (default: the first that is violated)"},
         {"budget", "N", "limit on the events of all attempts together (default: 150 million; "
             "50,000 if programs are nodes; 1 million with real servers)"},

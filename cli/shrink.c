@@ -7,6 +7,8 @@
 
 #include "cli/common/options.h"
 #include "cli/common/shell_word.h"
+#include "cli/hunt/lasting.h"
+#include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
 #include "reports/output/output.h"
 #include "reports/story/result_json.h"
@@ -46,6 +48,7 @@ struct shrink_request {
     const char *check;
     uint64_t budget;
     bool json;
+    bool test;
 };
 
 static bool read_request(struct shrink_request *request, int argc, char **argv)
@@ -58,6 +61,7 @@ static bool read_request(struct shrink_request *request, int argc, char **argv)
         {"out", OPTION_FILE, &request->out, NULL},
         {"check", OPTION_TEXT, &request->check, NULL},
         {"budget", OPTION_U64, &request->budget, NULL},
+        {"test", OPTION_FLAG, &request->test, NULL},
         {"json", OPTION_FLAG, &request->json, NULL},
         OPTION_ROWS_CODE,
         {NULL, OPTION_FLAG, NULL, NULL},
@@ -180,7 +184,8 @@ static bool find_failure(struct shrink *s, const struct shrink_request *request,
                          const struct scenario *scenario)
 {
     const uint64_t seed = request->seed_given ? request->seed : scenario->plan.seed;
-    if (shrink_first(s, &scenario->plan, seed, request->check) && write_first(s)) {
+    if (shrink_first(s, &scenario->plan, seed, request->check) &&
+        (request->test || write_first(s))) {
         return true;
     }
     const bool any = strcmp(request->check, "all") == 0;
@@ -207,6 +212,48 @@ static bool has_servers(const struct sim_plan *plan)
     return found;
 }
 
+/* Write a regression test for the failure that `s` has found. */
+static int write_test(const struct shrink_request *request, const struct shrink *s)
+{
+    struct lasting lasting = {.origin = s->original->file,
+                              .check = s->target.check.text,
+                              .detail = s->failure.detail,
+                              .crash = s->target.crash[0] ? s->target.crash : NULL,
+                              .budget = request->budget == BUDGET_STEPS ? LASTING_BUDGET
+                                                                        : request->budget};
+    cJSON *starts = cJSON_CreateArray();
+    if (!cJSON_AddItemToArray(starts, cJSON_Duplicate(s->original->tree, true))) {
+        cJSON_Delete(starts);
+        errors_no_memory();
+        return EXIT_FAULT;
+    }
+    tree_set_seed(starts->child, s->original_seed);
+    lasting_make(&lasting, starts);
+    const bool saved = tree_save(lasting.test, lasting.origin, request->out);
+    cJSON_Delete(lasting.test);
+    cJSON_Delete(starts);
+    if (!saved) {
+        return EXIT_INPUT;
+    }
+    if (request->json) {
+        cJSON *object = cJSON_CreateObject();
+        (void)cJSON_AddStringToObject(object, "scenario", s->original->file);
+        (void)cJSON_AddStringToObject(object, "check", lasting.check);
+        (void)cJSON_AddStringToObject(object, "out", request->out);
+        result_json_u64(object, "test_seeds", lasting.seeds);
+        (void)cJSON_AddBoolToObject(object, "reliable", lasting.reliable);
+        (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
+        return result_json_print(object) ? EXIT_MET : EXIT_FAULT;
+    }
+    const char *const words[] = {"sweep", request->out, NULL};
+    printf("%s failed in %" PRIu64 " of %" PRIu64 " new seeds. The test runs %" PRIu64
+           " seed%s%s.\nRun it: %s\n",
+           lasting.check, lasting.hits, lasting.runs, lasting.seeds, SIM_PLURAL(lasting.seeds),
+           lasting.reliable ? "" : ", and may miss the bug after other changes",
+           shell_line(words, NULL, 0));
+    return EXIT_MET;
+}
+
 static int shrink_scenario(const struct shrink_request *request, const struct scenario *scenario)
 {
     struct shrink s = {.original = scenario,
@@ -226,7 +273,10 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
     }
     s.progress = show_progress;
     int code = EXIT_INPUT;
-    if (find_failure(&s, request, scenario)) {
+    const bool fails = find_failure(&s, request, scenario);
+    if (fails && request->test) {
+        code = write_test(request, &s);
+    } else if (fails) {
         shrink_all(&s);
         s.done = true;
         if (output_is_stream(s.out)) {

@@ -100,6 +100,7 @@ if not get_option('core_only')
     'commands/confirm': [program_dep],
     'commands/cores': [cli_dep],
     'commands/course': [program_dep],
+    'commands/hunt': [program_dep],
     'commands/inevitable': [cli_dep],
     'commands/lab': [cli_dep],
     'commands/limits': [program_dep],

@@ -57,6 +57,7 @@ int command_run_file(const char *file, const char **sets, size_t set_count, cons
 int command_run(int argc, char **argv);
 int command_replay(int argc, char **argv);
 int command_sweep(int argc, char **argv);
+int command_hunt(int argc, char **argv);
 int command_lab(int argc, char **argv);
 int command_merge(int argc, char **argv);
 int command_confirm(int argc, char **argv);

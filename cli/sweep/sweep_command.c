@@ -9,13 +9,14 @@
 #include "cli/common/recorder.h"
 #include "cli/sweep/shard.h"
 #include "cli/sweep/sweep_report.h"
+#include "cli/sweep/sweep_tests.h"
 #include "cli/sweep/tally.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
 
 struct sweep_words {
-    const char *file;
+    const char **files; /* NULL-terminated. */
     const char *seeds;
     const char *shard; /* "2/8", "auto", "auto/8"; NULL: the whole sweep. */
     uint64_t first_seed;
@@ -52,11 +53,15 @@ static bool read_words(struct sweep_words *words, struct sweep_request *request,
         OPTION_ROWS_CODE,
         {NULL, OPTION_FLAG, NULL, NULL},
     };
-    if (!options_read(options, argc, argv, &words->file, 1, 1)) {
+    if (!options_read(options, argc, argv, words->files, 1, argc)) {
         return false;
     }
     if (!words->seeds) {
-        return errors_add("--seeds is missing; for example: --seeds 1..200");
+        return (!words->out || errors_add("--out needs --seeds; for example: --seeds 1..200")) &&
+               options_jobs(words->jobs, &request->jobs);
+    }
+    if (words->files[1]) {
+        return errors_add("--seeds takes one scenario; '%s' is one too many", words->files[1]);
     }
     if (!options_seeds(words->seeds, &words->first_seed, &words->last_seed)) {
         return false;
@@ -131,7 +136,7 @@ static int report(const struct sweep_words *words, const struct sweep_report *r)
         return EXIT_INPUT;
     }
     if (r->result->unrunnable > 0 && r->result->others_unmet == 0) {
-        errors_in(words->file, 0, "seed %" PRIu64 ": %s", r->result->limited_seed,
+        errors_in(words->files[0], 0, "seed %" PRIu64 ": %s", r->result->limited_seed,
                   r->result->limit_detail);
         return EXIT_INPUT;
     }
@@ -220,20 +225,35 @@ static int sweep_scenario(const struct sweep_words *words, struct sweep_request 
     return recorded || code == EXIT_FAULT ? code : EXIT_INPUT;
 }
 
-int command_sweep(int argc, char **argv)
+static int sweep(const struct sweep_words *words, struct sweep_request *request)
 {
-    struct sweep_words words = {0};
-    struct sweep_request request = {0};
     struct scenario scenario;
     int code = EXIT_INPUT;
-    if (!read_words(&words, &request, argc, argv) || holds_another_part(&words, &request)) {
-        free(words.sets.items);
+    if (!words->seeds) {
+        return sweep_tests(&(struct sweep_tests){words->files, &words->sets, words->shard,
+                                                 words->junit, request->jobs, words->json});
+    }
+    if (holds_another_part(words, request)) {
         return EXIT_INPUT;
     }
-    if (options_load(&scenario, words.file, &words.sets)) {
-        code = sweep_scenario(&words, &request, &scenario);
+    if (options_load(&scenario, words->files[0], &words->sets)) {
+        code = sweep_scenario(words, request, &scenario);
     }
     scenario_release(&scenario);
+    return code;
+}
+
+int command_sweep(int argc, char **argv)
+{
+    struct sweep_words words = {.files = calloc((size_t)argc + 2, sizeof *words.files)};
+    struct sweep_request request = {0};
+    if (!words.files) {
+        errors_no_memory();
+        return EXIT_FAULT;
+    }
+    const int code =
+        read_words(&words, &request, argc, argv) ? sweep(&words, &request) : EXIT_INPUT;
     free(words.sets.items);
+    free(words.files);
     return code;
 }

@@ -219,6 +219,16 @@ static void print_tested(const struct sweep_report *report, void *stream)
     }
 }
 
+void sweep_report_failures(const struct sweep_report *report, void *stream)
+{
+    print_causes(report, stream);
+    sweep_print_limits(report->result, "\n", stream);
+    print_missing(report, stream);
+    if (report->result->finding_count == 0) {
+        print_over_seeds(report, stream);
+    }
+}
+
 void sweep_report_text(const struct sweep_report *report, void *stream)
 {
     const struct sweep_result *result = report->result;
@@ -348,7 +358,7 @@ static void add_tested(cJSON *object, const struct sweep_report *report)
     }
 }
 
-bool sweep_report_json(const struct sweep_report *report)
+cJSON *sweep_report_object(const struct sweep_report *report)
 {
     const struct sweep_result *result = report->result;
     cJSON *object = cJSON_CreateObject();
@@ -369,7 +379,12 @@ bool sweep_report_json(const struct sweep_report *report)
     result_json_u64(object, "limited_seeds", result->limited);
     result_json_u64(object, "events", result->events);
     result_json_u64(object, "wall_ns", report->wall_ns);
-    return result_json_print(object);
+    return object;
+}
+
+bool sweep_report_json(const struct sweep_report *report)
+{
+    return result_json_print(sweep_report_object(report));
 }
 
 /* ---- JUnit -------------------------------------------------------------------------------- */
@@ -466,7 +481,7 @@ static void put_over_seeds(const struct sweep_report *report, uint32_t i, FILE *
 
 /* One testcase for each seed that breaks an expectation, one for any other seeds, and one for each
  * check that is expected to be violated sometimes. Their names are the same in every run. */
-static void put_junit(const struct sweep_report *report, FILE *out)
+void sweep_report_suite(const struct sweep_report *report, void *out)
 {
     const struct sweep_result *result = report->result;
     const bool stopped = result->interrupted;
@@ -485,7 +500,7 @@ static void put_junit(const struct sweep_report *report, FILE *out)
     /* Without checks, a seed that reached a limit has no finding. */
     const bool limited = check_count(report) == 0 && result->limited > 0;
     const bool others = result->seeds_done > failures + (limited ? result->limited : 0);
-    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite name=\"", out);
+    fputs("  <testsuite name=\"", out);
     put_xml(out, report->request->scenario->file);
     fprintf(out, "\" tests=\"%zu\" failures=\"%zu\" errors=\"%d\" time=\"%.3f\">\n",
             failures + sometimes + over_seeds + stopped + others + limited,
@@ -518,7 +533,7 @@ static void put_junit(const struct sweep_report *report, FILE *out)
         fprintf(out, "><error message=\"stopped after %" PRIu64 " seeds\"/></testcase>\n",
                 result->seeds_done);
     }
-    fputs("  </testsuite>\n</testsuites>\n", out);
+    fputs("  </testsuite>\n", out);
 }
 
 bool sweep_report_junit(const struct sweep_report *report, const char *file)
@@ -526,7 +541,9 @@ bool sweep_report_junit(const struct sweep_report *report, const char *file)
     struct output output;
     bool written = output_open(&output, file, OUTPUT_TEXT);
     if (written) {
-        put_junit(report, output.stream);
+        fputs(SWEEP_JUNIT_BEGIN, output.stream);
+        sweep_report_suite(report, output.stream);
+        fputs(SWEEP_JUNIT_END, output.stream);
         if (report->result->interrupted && output.partial) {
             errors_note("the report of these seeds is in %s", output.partial);
         }

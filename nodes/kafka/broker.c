@@ -347,4 +347,6 @@ const struct sim_node_kind kafka_broker_kind = {
     .check_count = KAFKA_BROKER_CHECKS,
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, &zk_protocol, NULL},
     .replies = KAFKA_REPLIES("ConnectResponse", "ZnodeResponse", NULL),
+    .hunting =
+#include "nodes/kafka/broker/hunt.def"
 };

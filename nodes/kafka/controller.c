@@ -318,4 +318,6 @@ const struct sim_node_kind kafka_controller_kind = {
     .bug_count = KAFKA_CONTROLLER_BUGS,
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, &zk_protocol, NULL},
     .replies = KAFKA_REPLIES("ConnectResponse", "ZnodeResponse", NULL),
+    .hunting =
+#include "nodes/kafka/controller/hunt.def"
 };

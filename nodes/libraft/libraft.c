@@ -298,4 +298,6 @@ const struct sim_node_kind libraft_kind = {
     .streams = true,
     .drawing = &drawing,
     .objects = KV_OBJECTS,
+    .hunting =
+#include "nodes/libraft/hunt.def"
 };

@@ -111,4 +111,6 @@ const struct sim_node_kind multi_paxos_kind = {
     PAXOS_KIND,
     PAXOS_TABLES,
     .configuration = &(const struct sim_configuration){.review = review},
+    .hunting =
+#include "nodes/paxos/hunt.def"
 };

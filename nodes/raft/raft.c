@@ -189,4 +189,6 @@ const struct sim_node_kind raft_kind = {
     .streams = true,
     .drawing = &drawing,
     .objects = KV_OBJECTS,
+    .hunting =
+#include "nodes/raft/hunt.def"
 };

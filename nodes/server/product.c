@@ -52,6 +52,7 @@ static void build_kind(struct server_product *product)
                                           description->settle_ns};
     *kind = server_kind;
     kind->product = &product->about;
+    kind->hunting = cJSON_PrintUnformatted(cJSON_GetObjectItem(description->tree, "hunt"));
     kind->objects = description->objects ? description->objects : SIM_NO_OBJECTS;
     kind->checks = memcpy(product->checks, kind->checks, kind->check_count * sizeof *kind->checks);
     for (uint32_t i = 0; extension && i < extension->check_count; i++) {

@@ -237,4 +237,6 @@ const struct sim_node_kind zookeeper_kind = {
     .protocols = (const struct sim_protocol *const[]){&zk_protocol, NULL},
     .replies = (const char *const[]){"NOTIFICATION", "FOLLOWERINFO", "ACKEPOCH", "ACK", NULL},
     .objects = KV_OBJECTS,
+    .hunting =
+#include "nodes/zookeeper/hunt.def"
 };

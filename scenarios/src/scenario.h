@@ -51,6 +51,7 @@ struct scenario {
     struct scenario_input *inputs;
     size_t input_count;
     struct sim_plan plan;
+    uint64_t seeds;               /* Of a regression test: how many to run; 0: it is none. */
     struct scenario_axis *matrix; /* NULL: the scenario is no lab. */
     uint32_t axis_count;
     uint32_t report;               /* enum scenario_report */

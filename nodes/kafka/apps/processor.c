@@ -173,4 +173,6 @@ const struct sim_node_kind kafka_processor_kind = {
     .check_count = KAFKA_PROCESSOR_CHECKS,
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
     .replies = KAFKA_REPLIES(NULL),
+    .hunting =
+#include "nodes/kafka/apps/hunt.def"
 };

@@ -84,6 +84,7 @@ static void load_sizes(struct load *l, const struct json_at *root)
     if (at.json) {
         load_seed(l, &at);
     }
+    load_key_count(l, root, "seeds", 1, 1000000, &l->scenario->seeds);
     at = json_member(root, "ties");
     uint32_t order = 0;
     if (at.json && load_choice(l, &at, "order of ties", ties, &order)) {

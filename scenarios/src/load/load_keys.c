@@ -60,6 +60,9 @@ static const struct sim_knob scenario_keys[] = {
     NEED("duration", "positive_duration",
          "The virtual time during which faults occur and safety is checked."),
     KEY("seed", "seed", "The default seed. Write a seed of 2^53 or more as a string."),
+    COUNT("seeds", 1, 1000000, 0,
+          "Makes the scenario a regression test: `sweep` without --seeds runs so many seeds, from "
+          "\"seed\" on."),
     KEY("settle", "duration",
         "The time allowed for progress, and then for convergence, after faults are healed at the "
         "end. Default: 10s if liveness or convergence is checked, else 0s."),

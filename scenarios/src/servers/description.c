@@ -247,7 +247,7 @@ static void read_root(struct reader *r, struct server_description *d)
     static const char *const keys[] = {
         "name",   "summary", "binary",      "command", "adapter",    "peer", "peer_separator",
         "joins",  "files",   "environment", "port",    "log_prefix", "log",  "objects",
-        "checks", "settle",  "extension",   "sources", NULL};
+        "checks", "settle",  "extension",   "sources", "hunt",       NULL};
     static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789_-";
     const struct json_at root = json_root(d->tree);
     if (!is_object(r, &root, keys)) {

@@ -1,0 +1,28 @@
+/* Draws a whole scenario from a seed: all that the user's scenario leaves open, within what the
+ * kinds of its nodes declare (`hunting` of struct sim_node_kind; docs/hunt.md has the format). */
+#ifndef CLI_HUNT_DRAW_H
+#define CLI_HUNT_DRAW_H
+
+#include <cjson/cJSON.h>
+
+#include "cli/common/options.h"
+
+#define HUNT_GROUPS_MAX 16
+
+struct hunt_system {
+    struct scenario stated; /* The user's scenario, with stand-ins for missing required keys. */
+    cJSON *tree;            /* What the user has stated, and the names of the groups. */
+    cJSON *families;        /* The faults that a kind can declare by name. */
+    cJSON *declared[HUNT_GROUPS_MAX];
+    uint32_t asked; /* The group that gets drawn clients; SIM_NOBODY: none. */
+};
+
+/* False after a message. Release the system in either case. */
+SIM_NODISCARD bool hunt_system_load(struct hunt_system *system, const char *file,
+                                    const struct option_list *sets);
+void hunt_system_release(struct hunt_system *system);
+
+/* The scenario of a seed, for cJSON_Delete(). A calm one has no drawn faults. */
+cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm);
+
+#endif

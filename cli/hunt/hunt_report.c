@@ -1,0 +1,192 @@
+#include "cli/hunt/hunt_report.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cli/common/shell_word.h"
+#include "cli/hunt/tree.h"
+#include "reports/base/printer.h"
+#include "reports/story/result_json.h"
+#include "scenarios/src/run/interrupt.h"
+#include "sim/base/text.h"
+
+#define LINE_WIDTH 100
+
+static double seconds(uint64_t time_ns)
+{
+    const uint64_t whole_ms = time_ns / SIM_MS;
+    return (double)whole_ms / 1e3;
+}
+
+/* "faults" and "checks" map names to numbers of seeds; "never_tested" and "never_sent" are lists.
+ */
+static void add_exercised(cJSON *object, const struct hunt *h)
+{
+    const struct hunt_tally *tally = &h->search.tally;
+    const struct sim_plan *plan = &h->system.stated.plan;
+    cJSON *faults = tree_object(object, "faults");
+    cJSON *checks = tree_object(object, "checks");
+    cJSON *never_tested = tree_array(object, "never_tested");
+    cJSON *never_sent = tree_array(object, "never_sent");
+    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
+        if (tally->faults[kind] > 0) {
+            result_json_u64(faults, sim_fault_kind_name(kind), tally->faults[kind]);
+        }
+    }
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        for (uint32_t c = 0; c < HUNT_CHECKS_MAX; c++) {
+            if (tally->checks_tested[g][c] > 0) {
+                result_json_u64(checks, sim_check_name(plan, g, c).text,
+                                tally->checks_tested[g][c]);
+            } else if (tally->checks_on[g][c] > 0) {
+                (void)cJSON_AddItemToArray(never_tested,
+                                           cJSON_CreateString(sim_check_name(plan, g, c).text));
+            }
+        }
+        const char *const *names = sim_plan_group_kind(plan, g)->message_names;
+        for (uint32_t m = 0; names && m < SIM_MESSAGE_SHARED && names[m]; m++) {
+            if (!tally->sent[g][m]) {
+                (void)cJSON_AddItemToArray(never_sent, cJSON_CreateString(names[m]));
+            }
+        }
+    }
+}
+
+/* ---- Text ------------------------------------------------------------------------------------ */
+
+static void print_list(const char *heading, const cJSON *list)
+{
+    size_t column = LINE_WIDTH;
+    if (!list || !list->child) {
+        return;
+    }
+    (void)printf("%s", heading);
+    for (const cJSON *item = list->child; item; item = item->next) {
+        char text[200] = "";
+        char *number = item->string ? cJSON_PrintUnformatted(item) : NULL;
+        SIM_APPEND(text, "%s%s%s%s", item->string ? item->string : item->valuestring,
+                   number ? " " : "", number ? number : "", item->next ? "," : "");
+        cJSON_free(number);
+        const bool wraps = column + 1 + strlen(text) > LINE_WIDTH;
+        (void)printf("%s%s", wraps ? "\n  " : " ", text);
+        column = (wraps ? 2 : column + 1) + strlen(text);
+    }
+    (void)printf("\n");
+}
+
+static void print_finding(const struct hunt_cause *cause, const struct hunt_finding *f)
+{
+    const struct hunt_outcome *o = &cause->first;
+    const struct lasting *l = &f->lasting;
+    (void)printf("\n%s%s %s%s in %" PRIu64 " seed%s, first in seed %" PRIu64
+                 " after %.2f cpu s\n  %s\n",
+                 COLOUR_BOLD, o->check.text, sim_verdict_name(o->verdict), COLOUR_OFF, cause->count,
+                 SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->detail);
+    (void)printf("  test         %s, of %" PRIu64 " seed%s", f->test, l->seeds,
+                 SIM_PLURAL(l->seeds));
+    if (l->runs > 0) {
+        (void)printf("; %" PRIu64 " of %" PRIu64 " new seeds failed", l->hits, l->runs);
+    }
+    (void)printf("%s\n", l->reliable ? "" : "; it may miss the bug after other changes");
+    const char *const files[][2] = {
+        {"shrunk", f->shrunk}, {"explanation", f->explanation}, {"page", f->page}};
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        if (files[i][1][0]) {
+            (void)printf("  %-12s %s\n", files[i][0], files[i][1]);
+        }
+    }
+}
+
+static void print_skipped(const struct hunt_search *s, enum hunt_end end, const char *what)
+{
+    if (s->counts[end] > 0) {
+        (void)printf("%" PRIu64 " seed%s %s. The first is %" PRIu64 ": %s\n", s->counts[end],
+                     s->counts[end] == 1 ? " was" : "s were", what, s->firsts[end].seed,
+                     s->firsts[end].detail);
+    }
+}
+
+void hunt_report_text(const struct hunt *h)
+{
+    const struct hunt_search *s = &h->search;
+    for (uint32_t i = 0; i < s->cause_count; i++) {
+        print_finding(&s->causes[i], &h->findings[i]);
+    }
+    if (s->cause_count == 0) {
+        cJSON *exercised = cJSON_CreateObject();
+        add_exercised(exercised, h);
+        print_list("Seeds with each fault", tree_get(exercised, "faults"));
+        print_list("Seeds that tested each check", tree_get(exercised, "checks"));
+        print_list("Checks that were never tested", tree_get(exercised, "never_tested"));
+        print_list("Messages that were never sent", tree_get(exercised, "never_sent"));
+        cJSON_Delete(exercised);
+    }
+    (void)printf("\n");
+    print_skipped(s, HUNT_CUT_SHORT, "cut short");
+    print_skipped(s, HUNT_REFUSED, "skipped, because the draw contradicts the scenario");
+    (void)printf("%s%" PRIu32 " finding%s in %" PRIu64
+                 " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
+                 interrupted() ? "Stopped: " : "", s->cause_count, SIM_PLURAL(s->cause_count),
+                 (uint64_t)s->tally.seeds, SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns),
+                 (uint64_t)s->tally.answered);
+    if (s->cause_count > 0) {
+        const char *const words[] = {"sweep", h->out, NULL};
+        (void)printf("Run the tests: %s\n", shell_line(words, NULL, 0));
+    }
+}
+
+/* ---- JSON ------------------------------------------------------------------------------------ */
+
+static void add_file(cJSON *row, const char *key, const char *file)
+{
+    tree_set(row, key, file[0] ? cJSON_CreateString(file) : cJSON_CreateNull());
+}
+
+static cJSON *finding_json(const struct hunt_cause *cause, const struct hunt_finding *f)
+{
+    cJSON *row = cJSON_CreateObject();
+    (void)cJSON_AddStringToObject(row, "check", cause->first.check.text);
+    (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(cause->first.verdict));
+    (void)cJSON_AddStringToObject(row, "detail", cause->first.detail);
+    result_json_seed(row, "seed", cause->first.seed);
+    result_json_u64(row, "seeds", cause->count);
+    (void)cJSON_AddNumberToObject(row, "cpu_s", seconds(cause->first.cpu_ns));
+    add_file(row, "test", f->test);
+    result_json_u64(row, "test_seeds", f->lasting.seeds);
+    (void)cJSON_AddBoolToObject(row, "reliable", f->lasting.reliable);
+    add_file(row, "shrunk", f->shrunk);
+    add_file(row, "explanation", f->explanation);
+    add_file(row, "page", f->page);
+    return row;
+}
+
+static void add_skipped(cJSON *object, const char *key, const struct hunt_search *s,
+                        enum hunt_end end)
+{
+    cJSON *row = tree_object(object, key);
+    result_json_u64(row, "seeds", s->counts[end]);
+    if (s->counts[end] > 0) {
+        result_json_seed(row, "seed", s->firsts[end].seed);
+        (void)cJSON_AddStringToObject(row, "detail", s->firsts[end].detail);
+    }
+}
+
+bool hunt_report_json(const struct hunt *h)
+{
+    const struct hunt_search *s = &h->search;
+    cJSON *object = cJSON_CreateObject();
+    (void)cJSON_AddStringToObject(object, "scenario", h->file);
+    result_json_seed(object, "first_seed", s->first_seed);
+    result_json_u64(object, "seeds", s->tally.seeds);
+    result_json_u64(object, "seeds_answered", s->tally.answered);
+    (void)cJSON_AddNumberToObject(object, "cpu_s", seconds(s->tally.cpu_ns));
+    (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
+    cJSON *findings = tree_array(object, "findings");
+    for (uint32_t i = 0; i < s->cause_count; i++) {
+        (void)cJSON_AddItemToArray(findings, finding_json(&s->causes[i], &h->findings[i]));
+    }
+    add_skipped(object, "cut_short", s, HUNT_CUT_SHORT);
+    add_skipped(object, "skipped", s, HUNT_REFUSED);
+    add_exercised(object, h);
+    return result_json_print(object);
+}

@@ -1,0 +1,384 @@
+#include "cli/hunt/lasting.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cli/hunt/tree.h"
+#include "scenarios/src/run/interrupt.h"
+#include "scenarios/src/run/outcome.h"
+#include "scenarios/src/run/progress.h"
+#include "scenarios/src/run/runner.h"
+#include "sim/base/text.h"
+
+#define RUN_COST 500            /* Of creating a world, in events. */
+#define PROGRAM_RUN_COST 500000 /* Of a run with real programs. */
+#define HITS_ENOUGH 10          /* To compare two scenarios. */
+#define HITS_FINAL 40
+#define SEEDS_MIN 10
+#define SEEDS_MAX 20000
+#define STALE_CHANGES_MAX 60
+
+/* The runs of one scenario. */
+struct sample {
+    uint64_t runs;
+    uint64_t hits;
+    uint64_t cost;
+    uint64_t failing_seed;
+    uint64_t tested;                       /* Runs that tested the check, */
+    uint64_t faults[SIM_FAULT_KIND_COUNT]; /* and that had each kind of fault. */
+};
+
+struct climb {
+    struct lasting *lasting;
+    struct runner runner;
+    struct sim_rng rng;
+    uint64_t spent;
+    uint64_t next_seed; /* No seed is used twice, so that no scenario is fitted to its seeds. */
+    cJSON *best;        /* It fails with its own seed. */
+    struct sample of_best;
+};
+
+/* ---- Measuring ------------------------------------------------------------------------------- */
+
+static void count_run(struct climb *c, const struct sim_world *world, struct sample *sample)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    const char *crash = c->lasting->crash;
+    struct sim_metrics metrics;
+    bool hit = false;
+    bool tested = false;
+    for (const struct sim_plan_check *p = plan->checks; p < plan->checks + plan->check_count; p++) {
+        const struct sim_check_state *state = sim_world_check(world, p->group, p->check);
+        if (sim_check_is_called(plan, p, c->lasting->check)) {
+            tested |= state->exercised > 0;
+            hit |= state->violated &&
+                   (!crash || outcome_same_crash(state->detail + state->reason_at, crash));
+        }
+    }
+    sim_world_metrics(world, &metrics);
+    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
+        sample->faults[kind] += metrics.faults_of_kind[kind] > 0;
+    }
+    sample->tested += tested;
+    sample->hits += hit;
+    sample->failing_seed = hit ? sim_world_seed(world) : sample->failing_seed;
+}
+
+/* Add runs to a sample until it has `hits` failures, or until they have cost `cost_max`. */
+static void measure(struct climb *c, const cJSON *tree, uint64_t hits, uint64_t cost_max,
+                    struct sample *sample)
+{
+    struct scenario scenario;
+    struct sim_world *world;
+    uint64_t wall_ns;
+    const uint64_t until = c->spent + cost_max;
+    const bool loads = tree_load(&scenario, tree, c->lasting->origin);
+    c->spent += RUN_COST;
+    while (loads && sample->hits < hits && c->spent < until && !interrupt_signal) {
+        (void)runner_run(&c->runner, &scenario.plan, c->next_seed++, NULL, &world, &wall_ns);
+        if (!c->runner.world) {
+            break;
+        }
+        const uint64_t cost = sim_plan_takes_snapshots(&scenario.plan)
+                                  ? RUN_COST + sim_world_events(world)
+                                  : PROGRAM_RUN_COST;
+        count_run(c, world, sample);
+        sample->runs++;
+        sample->cost += cost;
+        c->spent += cost;
+        if (progress_is_due()) {
+            progress_show("%s a test for %s: %" PRIu64 " of %" PRIu64 " seeds fail",
+                          progress_bar(c->spent, c->lasting->budget + cost).text, c->lasting->check,
+                          c->of_best.hits, c->of_best.runs);
+        }
+    }
+    runner_forget(&c->runner);
+    scenario_release(&scenario);
+}
+
+/* The cost of a failure; it is less if the share is higher, or if runs are shorter. */
+static uint64_t price(const struct sample *sample)
+{
+    return sample->hits ? sample->cost / sample->hits : UINT64_MAX / 4;
+}
+
+/* Take ownership of a scenario, and keep it if it is better. A smaller one may be a little worse.
+ */
+static bool try_tree(struct climb *c, cJSON *tree, bool smaller, uint64_t cost_max)
+{
+    struct sample sample = {0};
+    const uint64_t limit = price(&c->of_best) + (smaller ? price(&c->of_best) / 4 : 0);
+    const uint64_t step = limit < cost_max / 2 ? 2 * limit : cost_max;
+    /* Stop as soon as it lags behind. */
+    for (uint64_t runs = UINT64_MAX; sample.hits < HITS_ENOUGH && sample.cost < cost_max &&
+                                     sample.runs != runs &&
+                                     (!sample.runs || price(&sample) <= limit);) {
+        runs = sample.runs;
+        measure(c, tree, HITS_ENOUGH, step, &sample);
+    }
+    if (sample.hits == 0 || price(&sample) > limit || (sample.hits < 2 && c->of_best.hits > 0)) {
+        cJSON_Delete(tree);
+        return false;
+    }
+    cJSON_Delete(c->best);
+    c->best = tree;
+    c->of_best = sample;
+    tree_set_seed(tree, sample.failing_seed);
+    return true;
+}
+
+/* ---- Changes --------------------------------------------------------------------------------- */
+
+/* These faults undo others or change settings, so the system may rely on them. */
+static bool is_relied_on(const cJSON *fault)
+{
+    return tree_get(fault, "heal") || tree_get(fault, "restart") || tree_get(fault, "join") ||
+           (tree_get(fault, "admin") && !tree_get(fault, "for"));
+}
+
+/* A fault that ends and destroys nothing can hit other nodes, and can repeat. NULL if it is not. */
+static cJSON *passing_action(const cJSON *fault)
+{
+    static const char *const keys[] = {"crash",     "kill", "pause", "isolate",
+                                       "partition", "link", "hold"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (tree_get(fault, keys[i]) && tree_get(fault, "for")) {
+            return tree_get(fault, keys[i]);
+        }
+    }
+    return NULL;
+}
+
+static bool scale(struct climb *c, cJSON *object, const char *key)
+{
+    static const uint64_t percents[] = {30, 60, 160, 300};
+    cJSON *inner = tree_get(object, key);
+    if (tree_get(inner, "exponential")) {
+        return scale(c, inner, "exponential");
+    }
+    const uint64_t time_ns = tree_time(object, key, 0);
+    if (time_ns >= 1000) {
+        tree_set_time(object, key, tree_round(time_ns / 100 * percents[sim_rng_u32(&c->rng) % 4]));
+    }
+    return time_ns >= 1000;
+}
+
+/* Let the fault hit a role of the same group, in place of a name or another role. */
+static bool change_role(struct climb *c, cJSON *action)
+{
+    static const char *const roles[] = {"leader", "follower", "any"};
+    char text[2 * SIM_NAME_MAX] = "";
+    cJSON *nodes = cJSON_IsString(action) ? action : tree_pick(&c->rng, action);
+    const char *old = cJSON_GetStringValue(nodes);
+    const char *group = old ? strchr(old, ':') : NULL;
+    if (!old || (!group && cJSON_GetArraySize(tree_get(c->best, "nodes")) > 1) ||
+        strncmp(old, "zone:", 5) == 0 || strncmp(old, "region:", 7) == 0) {
+        return false;
+    }
+    SIM_APPEND(text, "%s%s", roles[sim_rng_u32(&c->rng) % 3], group ? group : "");
+    return strcmp(text, old) != 0 && cJSON_SetValuestring(nodes, text);
+}
+
+static bool repeat(cJSON *fault)
+{
+    if (tree_get(fault, "every") && !tree_get(fault, "times")) {
+        return false;
+    }
+    cJSON_DeleteItemFromObjectCaseSensitive(fault, "times");
+    tree_set_time(fault, "every", tree_time(fault, "every", 2 * tree_time(fault, "for", 0)));
+    return true;
+}
+
+/* One random change; false if it does not apply. */
+static bool change(struct climb *c, cJSON *tree)
+{
+    cJSON *rule = tree_get(tree, "swarm");
+    cJSON *fault = tree_pick(&c->rng, tree_get(tree, "faults"));
+    fault = is_relied_on(fault) ? NULL : fault;
+    rule = cJSON_IsArray(rule) ? tree_pick(&c->rng, rule) : rule;
+    cJSON *action = passing_action(fault);
+    switch (sim_rng_u32(&c->rng) % 9) {
+    case 0:
+    case 1:
+        return scale(c, fault, "every") &&
+               tree_time(fault, "every", 0) > tree_time(fault, "for", 0);
+    case 2:
+        return scale(c, fault, "for") &&
+               tree_time(fault, "every", SIM_NEVER) > tree_time(fault, "for", 0);
+    case 3:
+        return scale(c, fault, "at");
+    case 4:
+        return action && change_role(c, action);
+    case 5:
+        return action && repeat(fault);
+    case 6:
+        return scale(c, tree_pick(&c->rng, tree_get(tree, "clients")), "think");
+    case 7:
+        return scale(c, rule, sim_rng_u32(&c->rng) & 1 ? "every" : "length");
+    default:
+        if (!rule || tree_get(rule, "off") == NULL || !cJSON_IsNumber(tree_get(rule, "off"))) {
+            tree_set(rule, "off", cJSON_CreateNumber(0));
+            return rule != NULL;
+        }
+        return false;
+    }
+}
+
+/* Remove each element of a list that the failure does not need. */
+static void thin_out(struct climb *c, const char *key, uint64_t until, uint64_t cost_max)
+{
+    const cJSON *list = tree_get(c->best, key);
+    const int kept = strcmp(key, "clients") == 0;
+    for (int i = cJSON_IsArray(list) ? cJSON_GetArraySize(list) : 0;
+         i-- > kept && c->spent < until;) {
+        if (!is_relied_on(cJSON_GetArrayItem(tree_get(c->best, key), i))) {
+            cJSON *tree = cJSON_Duplicate(c->best, true);
+            cJSON_DeleteItemFromArray(tree_get(tree, key), i);
+            (void)try_tree(c, tree, true, cost_max);
+        }
+    }
+}
+
+static void improve(struct climb *c, uint64_t until)
+{
+    const uint64_t cost_max = c->lasting->budget / 16;
+    thin_out(c, "faults", until, cost_max);
+    thin_out(c, "swarm", until, cost_max);
+    thin_out(c, "clients", until, cost_max);
+    for (uint32_t stale = 0, draws = 0;
+         c->spent < until && stale < STALE_CHANGES_MAX && draws < 2000 &&
+         c->of_best.hits * 10 <= c->of_best.runs * 8 && !interrupt_signal;
+         draws++) {
+        cJSON *tree = cJSON_Duplicate(c->best, true);
+        if (!change(c, tree)) {
+            cJSON_Delete(tree);
+        } else if (try_tree(c, tree, false, cost_max)) {
+            stale = 0;
+        } else if (++stale % 4 == 0) { /* The best may have been lucky. */
+            measure(c, c->best, c->of_best.hits + HITS_ENOUGH / 2, cost_max / 2, &c->of_best);
+        }
+    }
+}
+
+/* ---- The test -------------------------------------------------------------------------------- */
+
+/* The scenario with only the one check, which it expects to hold. A limit stays as it is. */
+static cJSON *narrow(const struct lasting *lasting, const cJSON *start)
+{
+    static const char *const dropped[] = {"lesson", "steps",  "answer",           "matrix",
+                                          "report", "checks", "expect_over_seeds"};
+    struct scenario scenario;
+    struct sim_measure measure;
+    cJSON *tree = cJSON_Duplicate(start, true);
+    const bool loads = tree_load(&scenario, start, lasting->origin);
+    const bool is_limit = loads && sim_measure_find(&scenario.plan, lasting->check, &measure);
+    if (loads && scenario.plan.settle_ns > 0) {
+        tree_set_time(tree, "settle", scenario.plan.settle_ns);
+    }
+    cJSON *limit = cJSON_Duplicate(tree_get(tree_get(tree, "expect"), lasting->check), true);
+    for (size_t i = 0; i < sizeof dropped / sizeof *dropped; i++) {
+        cJSON_DeleteItemFromObjectCaseSensitive(tree, dropped[i]);
+    }
+    cJSON_DeleteItemFromObjectCaseSensitive(tree, "expect");
+    cJSON *checks = tree_array(tree, "checks");
+    if (is_limit) {
+        tree_set(tree_object(tree, "expect"), lasting->check, cJSON_Duplicate(limit, true));
+    } else {
+        (void)cJSON_AddItemToArray(checks, cJSON_CreateString(lasting->check));
+    }
+    if (!lasting->crash) {
+        (void)cJSON_AddItemToArray(checks, cJSON_CreateString("crash_free"));
+    }
+    /* With convergence, all nodes are healed at the end, which other checks may need. */
+    if (loads && sim_plan_checks(&scenario.plan, SIM_CHECK_CONVERGENCE) &&
+        !tree_lists(checks, "convergence")) {
+        (void)cJSON_AddItemToArray(checks, cJSON_CreateString("convergence"));
+    }
+    cJSON_Delete(limit);
+    scenario_release(&scenario);
+    return tree;
+}
+
+/* The seeds that miss the bug with a probability below 1 in 1,000. The share is taken two standard
+ * errors too low, and a third lower again, because later versions run differently. */
+static uint64_t seeds_needed(const struct sample *sample)
+{
+    uint64_t root = 0;
+    while (root * root < sample->hits) {
+        root++;
+    }
+    const uint64_t hits = sample->hits > 2 * root ? sample->hits - 2 * root : 0;
+    /* (1 - p)^n < e^-pn, and e^-7 < 1/1000. */
+    const uint64_t seeds = hits ? (21 * sample->runs + 2 * hits - 1) / (2 * hits) : UINT64_MAX;
+    return seeds < SEEDS_MIN ? SEEDS_MIN : seeds;
+}
+
+/* Demand a quarter of the share of the runs in which something happened, if it is common. */
+static void demand(cJSON *test, const char *name, const char *key, uint64_t count,
+                   const struct sample *sample)
+{
+    char share[32] = "";
+    if (sample->runs > 0 && count * 4 >= sample->runs) {
+        SIM_APPEND(share, ">= %" PRIu64 "%%", count * 25 / sample->runs);
+        tree_set(tree_object(tree_object(test, "expect_over_seeds"), name), key,
+                 cJSON_CreateString(share));
+    }
+}
+
+static void finish(struct lasting *l, cJSON *test, const struct sample *sample, uint64_t seeds_max)
+{
+    char text[SIM_DETAIL_MAX + 200] = "";
+    const uint64_t needed = seeds_needed(sample);
+    l->test = test;
+    l->runs = sample->runs;
+    l->hits = sample->hits;
+    l->reliable = needed <= seeds_max;
+    l->seeds = l->reliable ? needed : sample->runs ? seeds_max : 1;
+    SIM_APPEND(text, "Regression test of %s", l->check);
+    tree_set(test, "title", cJSON_CreateString(text));
+    text[0] = '\0';
+    SIM_APPEND(text, "The check failed with: %s. ", l->detail);
+    if (sample->runs > 0) {
+        SIM_APPEND(text, "With the bug, %" PRIu64 " of %" PRIu64 " seeds failed. ", l->hits,
+                   l->runs);
+    }
+    SIM_APPEND(text, "%s",
+               l->reliable ? "The test misses the bug in fewer than 1 of 1,000 sweeps."
+                           : "After other changes, the test may miss the bug.");
+    tree_set(test, "why", cJSON_CreateString(text));
+    tree_set(test, "seeds", cJSON_CreateNumber((double)l->seeds));
+    if (!tree_get(test, "expect")) {
+        demand(test, l->check, "holds", sample->tested, sample);
+    }
+    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
+        text[0] = '\0';
+        SIM_APPEND(text, "faults_%s", sim_fault_kind_name(kind));
+        demand(test, text, ">= 1", sample->faults[kind], sample);
+    }
+}
+
+void lasting_make(struct lasting *lasting, const cJSON *starts)
+{
+    struct climb c = {
+        .lasting = lasting, .next_seed = 1000000, .best = narrow(lasting, starts->child)};
+    struct sample final = {0};
+    struct scenario scenario;
+    const uint64_t budget = lasting->budget;
+    const bool loads = tree_load(&scenario, c.best, lasting->origin);
+    const bool slow = loads && !sim_plan_takes_snapshots(&scenario.plan);
+    if (loads && budget > 0 && runner_init(&c.runner, &scenario.plan)) {
+        c.runner.hunted = lasting->check;
+        c.runner.stop = &interrupt_signal;
+        sim_rng_derive(&c.rng, 1, "lasting");
+        const uint64_t each = budget / 4 / (uint64_t)cJSON_GetArraySize(starts);
+        for (const cJSON *start = starts->child; start; start = start->next) {
+            (void)try_tree(&c, narrow(lasting, start), false, each);
+        }
+        improve(&c, budget * 3 / 4);
+        measure(&c, c.best, HITS_FINAL, budget / 4, &final);
+        runner_release(&c.runner);
+        progress_end();
+    }
+    scenario_release(&scenario);
+    finish(lasting, c.best, &final, slow ? SEEDS_MAX / 100 : final.hits ? SEEDS_MAX : final.runs);
+}

@@ -1,0 +1,33 @@
+/* Turns a failing run into a regression test that does not depend on its seed.
+ *
+ * A change to the scenario's faults or clients stays if more seeds then fail for the same cost. New
+ * seeds then measure the share that fails, from which the test's number of seeds follows. The same
+ * input and budget give the same test. */
+#ifndef CLI_HUNT_LASTING_H
+#define CLI_HUNT_LASTING_H
+
+#include <cjson/cJSON.h>
+
+#include "scenarios/src/scenario.h"
+
+#define LASTING_BUDGET UINT64_C(40000000) /* Events. */
+
+struct lasting {
+    const char *origin; /* The file that the scenarios stand for. */
+    const char *check;  /* The name of the check that must fail. */
+    const char *detail; /* Its message in a failing run. */
+    const char *crash;  /* Of crash_free: the reason, which must stay the same. Else NULL. */
+    uint64_t budget;
+
+    cJSON *test;   /* The result, for cJSON_Delete(). */
+    uint64_t runs; /* Of the final measurement, */
+    uint64_t hits; /* and how many of them failed. */
+    uint64_t seeds;
+    bool reliable; /* `seeds` miss the bug with a probability below 1 in 1,000. */
+};
+
+/* `starts` is an array of scenarios, each of which fails with its own seed. With a budget of 0, and
+ * after Ctrl-C, the test has only the failing seed of the first. */
+void lasting_make(struct lasting *lasting, const cJSON *starts);
+
+#endif

@@ -1,0 +1,75 @@
+/* The search of a hunt: forked workers draw and run one seed after another. They count what the
+ * runs exercise in shared memory, and send their findings through one pipe. */
+#ifndef CLI_HUNT_SEARCH_H
+#define CLI_HUNT_SEARCH_H
+
+#include <stdatomic.h>
+
+#include "cli/hunt/draw.h"
+#include "sim/world/world.h"
+
+#define HUNT_CAUSES_MAX 64
+#define HUNT_EXAMPLES_MAX 12
+#define HUNT_CHECKS_MAX (SIM_CHECKS_OF_KIND + 64)
+
+enum hunt_end {
+    HUNT_PASSED,
+    HUNT_FOUND,
+    HUNT_CUT_SHORT, /* It reached a limit, or its worker died. */
+    HUNT_REFUSED,   /* The drawn scenario does not load. */
+};
+
+struct hunt_outcome {
+    uint32_t end; /* enum hunt_end */
+    uint64_t seed;
+    uint64_t cpu_ns; /* Of all workers together, until the end of this run. */
+    bool answered;   /* The system has served an operation, or it has no clients. */
+    bool crashed;    /* The check is crash_free. */
+    uint32_t verdict;
+    uint32_t reason_at; /* See struct sim_check_state. */
+    struct sim_check_name check;
+    char detail[SIM_DETAIL_MAX];
+};
+
+/* Findings have the same cause if the same check fails first, and a crash has the same reason. */
+struct hunt_cause {
+    struct hunt_outcome first;
+    uint64_t count;
+    uint64_t seeds[HUNT_EXAMPLES_MAX]; /* The first ones. */
+};
+
+/* In how many runs something happened. */
+struct hunt_tally {
+    atomic_uint_least64_t seeds;
+    atomic_uint_least64_t answered;
+    atomic_uint_least64_t cpu_ns;
+    atomic_uint_least64_t faults[SIM_FAULT_KIND_COUNT];
+    atomic_uint_least64_t checks_on[HUNT_GROUPS_MAX][HUNT_CHECKS_MAX];
+    atomic_uint_least64_t checks_tested[HUNT_GROUPS_MAX][HUNT_CHECKS_MAX];
+    atomic_bool sent[HUNT_GROUPS_MAX][SIM_MESSAGE_SHARED]; /* The kinds' own messages. */
+};
+
+struct hunt_search {
+    const struct hunt_system *system;
+    uint64_t first_seed;
+    uint64_t last_seed;
+    uint64_t for_ns; /* Of real time. */
+    uint64_t causes_max;
+    uint32_t jobs;
+    /* Called with each new cause; false ends the search. */
+    bool (*found)(void *context, const struct hunt_cause *cause);
+    void *context;
+
+    struct hunt_tally tally;
+    struct hunt_cause causes[HUNT_CAUSES_MAX];
+    uint32_t cause_count;
+    uint64_t counts[HUNT_REFUSED + 1];            /* Of the seeds that were cut short or refused, */
+    struct hunt_outcome firsts[HUNT_REFUSED + 1]; /* and the first of each. */
+};
+
+/* Run the first seeds without faults. False, after a message, if the system answers in none. */
+SIM_NODISCARD bool hunt_system_works(const struct hunt_system *system);
+/* False after a message, or if `found` returned false. */
+SIM_NODISCARD bool hunt_search_run(struct hunt_search *search);
+
+#endif

@@ -1,0 +1,180 @@
+/* Loads the user's scenario, which may state only its nodes, and the declarations of their kinds.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/hunt/draw.h"
+#include "cli/hunt/tree.h"
+#include "reports/base/errors.h"
+#include "sim/base/text.h"
+#include "sim/plan/configuration.h"
+
+static const char families[] =
+#include "cli/hunt/families.def"
+    ;
+
+/* For kinds that declare nothing. Only a replicated log is known to survive a crash. */
+static const char cautious[] =
+    "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\"], \"checks\": [\"all\"]}";
+static const char cautious_log[] =
+    "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\", \"loss\", \"crash\"], "
+    "\"checks\": [\"all\"], \"options\": [[{\"count\": 3}, {\"count\": 5}]]}";
+
+/* The --set values that make a scenario of only nodes complete. */
+struct stand_ins {
+    char texts[HUNT_GROUPS_MAX + 4][64];
+    size_t count;
+};
+
+static void complete(cJSON *tree, struct stand_ins *added)
+{
+    static const char *const required[][2] = {
+        {"title", "Hunt"}, {"why", "Hunt"}, {"duration", "1h"}};
+    for (size_t i = 0; i < sizeof required / sizeof *required; i++) {
+        if (!tree_get(tree, required[i][0])) {
+            sim_append(added->texts[added->count++], sizeof *added->texts, "%s=%s", required[i][0],
+                       required[i][1]);
+        }
+    }
+    const cJSON *nodes = tree_get(tree, "nodes");
+    if (cJSON_GetArraySize(nodes) == 1 && cJSON_IsObject(nodes->child) &&
+        !tree_get(nodes->child, "count")) {
+        sim_append(added->texts[added->count++], sizeof *added->texts, "nodes[0].count=3");
+    }
+    for (int i = 0; i < cJSON_GetArraySize(nodes) && i < HUNT_GROUPS_MAX; i++) {
+        cJSON *group = cJSON_GetArrayItem(nodes, i);
+        const char *kind = tree_text(group, "kind");
+        if (kind && !tree_get(group, "name")) {
+            const char *name = cJSON_GetArraySize(nodes) == 1 ? "n" : kind;
+            tree_set(group, "name", cJSON_CreateString(name));
+            sim_append(added->texts[added->count++], sizeof *added->texts, "nodes[%d].name=%s", i,
+                       name);
+        }
+    }
+}
+
+/* Load twice: the first time shows what is missing, and the second reports errors in place. */
+static bool load_stated(struct hunt_system *system, const char *file,
+                        const struct option_list *sets)
+{
+    struct stand_ins added = {.count = 0};
+    struct option_list all = {calloc(sets->count + HUNT_GROUPS_MAX + 4, sizeof(char *)), 0};
+    if (!all.items) {
+        errors_no_memory();
+        return false;
+    }
+    (void)!scenario_load(&system->stated, file, sets->items, sets->count);
+    system->tree = cJSON_Duplicate(system->stated.tree, true);
+    scenario_release(&system->stated);
+    if (cJSON_IsObject(system->tree)) {
+        complete(system->tree, &added);
+    }
+    for (size_t i = 0; i < sets->count + added.count; i++) {
+        all.items[all.count++] = i < sets->count ? sets->items[i] : added.texts[i - sets->count];
+    }
+    const bool loads = options_load(&system->stated, file, &all);
+    free((void *)all.items);
+    return loads;
+}
+
+/* The first word that a part of a declaration gets wrong; NULL if there is none. */
+static const char *wrong_word(const cJSON *part, const cJSON *known)
+{
+    static const char keys[] =
+        " timeout timeout_setting warm_up longest survives checks operations "
+        "settings options count config host link faults setup heals ";
+    const cJSON *member;
+    cJSON_ArrayForEach(member, part)
+    {
+        char word[64] = "";
+        SIM_APPEND(word, " %s ", member->string ? member->string : "[");
+        if (!strstr(keys, word)) {
+            return member->string ? member->string : "[";
+        }
+    }
+    cJSON_ArrayForEach(member, tree_get(part, "survives"))
+    {
+        if (!cJSON_IsString(member) || !tree_get(known, member->valuestring)) {
+            return cJSON_IsString(member) ? member->valuestring : "survives";
+        }
+    }
+    cJSON_ArrayForEach(member, tree_get(part, "options"))
+    {
+        for (const cJSON *variant = member->child; variant; variant = variant->next) {
+            const char *wrong = wrong_word(variant, known);
+            if (wrong) {
+                return wrong;
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool load_declaration(struct hunt_system *system, uint32_t group)
+{
+    const struct sim_node_kind *kind = sim_plan_group_kind(&system->stated.plan, group);
+    system->declared[group] = cJSON_Parse(kind->hunting     ? kind->hunting
+                                          : kind->consensus ? cautious_log
+                                                            : cautious);
+    if (!cJSON_IsObject(system->declared[group])) {
+        return errors_add("the kind %s has a declaration for hunts that is not a JSON object",
+                          kind->name);
+    }
+    const char *wrong = wrong_word(system->declared[group], system->families);
+    return !wrong || errors_add("the kind %s has an unknown word in its declaration for hunts: %s",
+                                kind->name, wrong);
+}
+
+/* The first group that has operations and serves no other group. None if nodes generate the load.
+ */
+static uint32_t asked_group(const struct sim_plan *plan)
+{
+    uint32_t asked = SIM_NOBODY;
+    for (uint32_t g = plan->group_count; g-- > 0;) {
+        const struct sim_node_kind *kind = sim_plan_group_kind(plan, g);
+        bool fits = false;
+        for (uint32_t f = 0; f < SIM_FUNCTIONS_MAX; f++) {
+            fits |= sim_operation_type(kind, f) != NULL;
+        }
+        for (uint32_t other = 0; other < plan->group_count; other++) {
+            fits &= other == g || !sim_group_names(plan, other, g);
+        }
+        if (kind->generates_load) {
+            return SIM_NOBODY;
+        }
+        asked = fits ? g : asked;
+    }
+    return asked;
+}
+
+bool hunt_system_load(struct hunt_system *system, const char *file, const struct option_list *sets)
+{
+    *system = (struct hunt_system){.families = cJSON_Parse(families)};
+    if (!load_stated(system, file, sets)) {
+        return false;
+    }
+    const struct sim_plan *plan = &system->stated.plan;
+    if (plan->group_count > HUNT_GROUPS_MAX) {
+        return errors_add("%s: a hunt takes at most %d groups of nodes", file, HUNT_GROUPS_MAX);
+    }
+    if (tree_get(system->tree, "systems")) {
+        return errors_add("%s: a hunt takes one system; remove \"systems\"", file);
+    }
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        if (!load_declaration(system, g)) {
+            return false;
+        }
+    }
+    system->asked = tree_get(system->tree, "clients") ? SIM_NOBODY : asked_group(plan);
+    return true;
+}
+
+void hunt_system_release(struct hunt_system *system)
+{
+    scenario_release(&system->stated);
+    cJSON_Delete(system->tree);
+    cJSON_Delete(system->families);
+    for (uint32_t g = 0; g < HUNT_GROUPS_MAX; g++) {
+        cJSON_Delete(system->declared[g]);
+    }
+}

@@ -1,0 +1,179 @@
+#include "cli/hunt/tree.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "reports/base/errors.h"
+#include "reports/output/output.h"
+#include "scenarios/src/values/units.h"
+#include "scenarios/src/write/write_internal.h"
+#include "sim/base/text.h"
+
+cJSON *tree_get(const cJSON *object, const char *key)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+const char *tree_text(const cJSON *object, const char *key)
+{
+    return cJSON_GetStringValue(tree_get(object, key));
+}
+
+uint64_t tree_time(const cJSON *object, const char *key, uint64_t otherwise_ns)
+{
+    char problem[UNITS_PROBLEM_MAX];
+    const char *text = tree_text(object, key);
+    uint64_t time_ns = 0;
+    return text && !units_parse(text, UNITS_DURATION, &time_ns, problem) ? time_ns : otherwise_ns;
+}
+
+bool tree_lists(const cJSON *array, const char *text)
+{
+    const cJSON *element;
+    cJSON_ArrayForEach(element, array)
+    {
+        if (cJSON_IsString(element) && strcmp(element->valuestring, text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+cJSON *tree_object(cJSON *object, const char *key)
+{
+    return tree_get(object, key) ? tree_get(object, key) : cJSON_AddObjectToObject(object, key);
+}
+
+cJSON *tree_array(cJSON *object, const char *key)
+{
+    return tree_get(object, key) ? tree_get(object, key) : cJSON_AddArrayToObject(object, key);
+}
+
+void tree_set(cJSON *object, const char *key, cJSON *value)
+{
+    if (!(tree_get(object, key) ? cJSON_ReplaceItemInObjectCaseSensitive
+                                : cJSON_AddItemToObject)(object, key, value)) {
+        cJSON_Delete(value);
+    }
+}
+
+void tree_set_time(cJSON *object, const char *key, uint64_t time_ns)
+{
+    tree_set(object, key, cJSON_CreateString(units_format(time_ns, UNITS_DURATION).text));
+}
+
+void tree_set_seed(cJSON *scenario, uint64_t seed)
+{
+    char digits[24] = "";
+    SIM_APPEND(digits, "%" PRIu64, seed);
+    tree_set(scenario, "seed",
+             seed <= INT32_MAX ? cJSON_CreateNumber((double)seed) : cJSON_CreateString(digits));
+}
+
+cJSON *tree_pick(struct sim_rng *rng, const cJSON *array)
+{
+    const int count = cJSON_GetArraySize(array);
+    return count ? cJSON_GetArrayItem(array, (int)sim_rng_between(rng, 0, (uint64_t)count - 1))
+                 : NULL;
+}
+
+uint64_t tree_round(uint64_t time_ns)
+{
+    uint64_t unit = 1;
+    while (time_ns / unit >= 100) {
+        unit *= 10;
+    }
+    return time_ns / unit * unit;
+}
+
+bool tree_load(struct scenario *scenario, const cJSON *tree, const char *file)
+{
+    char *text = cJSON_PrintUnformatted(tree);
+    const char *known = text ? text : "";
+    const bool loads = scenario_parse(scenario, file, known, strlen(known), NULL, 0) == SIM_OK;
+    cJSON_free(text);
+    return loads;
+}
+
+/* ---- Saving ---------------------------------------------------------------------------------- */
+
+/* The real path of a file's folder, with a final slash; "" if there is none. */
+static void folder_of(const char *file, char folder[PATH_MAX])
+{
+    char given[PATH_MAX] = "";
+    const char *slash = strrchr(file, '/');
+    SIM_APPEND(given, "%.*s.", slash ? (int)(slash - file + 1) : 0, file);
+    if (!realpath(given, folder)) {
+        folder[0] = '\0';
+    } else if (folder[1]) {
+        sim_append(folder, PATH_MAX, "/");
+    }
+}
+
+/* Put `way` before each text that is the relative path of a file in `folder`. */
+static void redirect(cJSON *value, const char *folder, const char *way)
+{
+    char path[PATH_MAX] = "";
+    struct stat unused;
+    for (cJSON *inner = value ? value->child : NULL; inner; inner = inner->next) {
+        redirect(inner, folder, way);
+    }
+    const char *text = cJSON_GetStringValue(value);
+    if (!text || text[0] == '/' || !strpbrk(text, "./")) {
+        return;
+    }
+    SIM_APPEND(path, "%s%.*s", folder, (int)strcspn(text, " "), text);
+    if (stat(path, &unused) == 0) {
+        path[0] = '\0';
+        SIM_APPEND(path, "%s%s", way, text);
+        (void)cJSON_SetValuestring(value, path);
+    }
+}
+
+static void move_paths(cJSON *tree, const char *origin, const char *file)
+{
+    char from[PATH_MAX];
+    char to[PATH_MAX];
+    char way[PATH_MAX] = "";
+    size_t shared = 0;
+    folder_of(origin, from);
+    folder_of(file, to);
+    for (size_t i = 0; from[i] && from[i] == to[i]; i++) {
+        shared = from[i] == '/' ? i + 1 : shared;
+    }
+    for (const char *c = to + shared; *c; c++) {
+        SIM_APPEND(way, "%s", *c == '/' ? "../" : "");
+    }
+    SIM_APPEND(way, "%s", from + shared);
+    redirect(tree_get(tree, "plugins"), from, way);
+    redirect(tree_get(tree_get(tree, "topology"), "regions"), from, way);
+    const cJSON *group;
+    cJSON_ArrayForEach(group, tree_get(tree, "nodes"))
+    {
+        redirect(tree_get(group, "config"), from, way);
+    }
+}
+
+bool tree_save(const cJSON *tree, const char *origin, const char *file)
+{
+    struct output output;
+    cJSON *copy = cJSON_Duplicate(tree, true);
+    cJSON_DeleteItemFromObjectCaseSensitive(copy, "$schema");
+    move_paths(copy, origin, file);
+    char *text = copy ? write_print(copy) : NULL;
+    cJSON_Delete(copy);
+    if (!text) {
+        errors_no_memory();
+        return false;
+    }
+    bool good = output_open(&output, file, OUTPUT_TEXT);
+    if (good) {
+        (void)fputs(text, output.stream); /* An error stays with the stream. */
+        good = output_finish(&output);
+    }
+    free(text);
+    return good || errors_add("%s", output.error);
+}

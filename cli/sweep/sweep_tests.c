@@ -1,0 +1,180 @@
+#include "cli/sweep/sweep_tests.h"
+
+#include <dirent.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/sweep/shard.h"
+#include "cli/sweep/sweep_report.h"
+#include "reports/base/errors.h"
+#include "reports/output/output.h"
+#include "reports/story/result_json.h"
+#include "scenarios/src/run/interrupt.h"
+#include "scenarios/src/run/runner.h"
+#include "sim/base/text.h"
+
+struct suite {
+    const struct sweep_tests *tests;
+    cJSON *files;   /* Their names. */
+    cJSON *results; /* For --json. */
+    FILE *junit;    /* NULL: none. */
+    uint64_t count;
+    uint64_t failed;
+};
+
+static int is_test(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.' && options_is_scenario(entry->d_name);
+}
+
+static bool add_files(cJSON *files, const char *path)
+{
+    struct dirent **entries = NULL;
+    const int count = scandir(path, &entries, is_test, alphasort);
+    if (count < 0) {
+        return cJSON_AddItemToArray(files, cJSON_CreateString(path)) || errors_no_memory();
+    }
+    for (int i = 0; i < count; i++) {
+        char file[PATH_MAX] = "";
+        SIM_APPEND(file, "%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/",
+                   entries[i]->d_name);
+        (void)cJSON_AddItemToArray(files, cJSON_CreateString(file));
+        free(entries[i]);
+    }
+    free((void *)entries);
+    return count > 0 || errors_add("the folder %s has no .json file", path);
+}
+
+static bool load_test(struct scenario *scenario, const char *file, const struct option_list *sets)
+{
+    if (!options_load(scenario, file, sets)) {
+        return false;
+    }
+    return scenario->seeds > 0 ||
+           errors_add("--seeds is missing, and %s has no \"seeds\"; for example: --seeds 1..200",
+                      file);
+}
+
+/* A test is vacuous if no seed fails, but the seeds together miss a demand. */
+static void report(struct suite *suite, const struct sweep_report *r)
+{
+    const struct sweep_result *result = r->result;
+    const char *verdict = result->interrupted         ? "stopped"
+                          : result->met               ? "passed"
+                          : result->finding_count > 0 ? "failed"
+                                                      : "vacuous";
+    suite->count += !result->interrupted;
+    suite->failed += !result->interrupted && !result->met;
+    if (suite->junit) {
+        sweep_report_suite(r, suite->junit);
+    }
+    if (suite->tests->json) {
+        cJSON *row = sweep_report_object(r);
+        (void)cJSON_AddStringToObject(row, "verdict", verdict);
+        (void)cJSON_AddItemToArray(suite->results, row);
+        return;
+    }
+    (void)printf("%-8s %s, %" PRIu64 " seed%s in %.2f s\n", verdict, r->request->scenario->file,
+                 result->seeds_done, SIM_PLURAL(result->seeds_done), (double)r->wall_ns / 1e9);
+    if (!result->met && !result->interrupted) {
+        sweep_report_failures(r, stdout);
+        (void)printf("\n");
+    }
+}
+
+static bool run_test(struct suite *suite, const struct scenario *scenario)
+{
+    const uint64_t room = UINT64_MAX - scenario->seeds;
+    const uint64_t first = scenario->plan.seed < room ? scenario->plan.seed : room + 1;
+    const struct sweep_request request = {.scenario = scenario,
+                                          .first_seed = first,
+                                          .last_seed = first + scenario->seeds - 1,
+                                          .jobs = suite->tests->jobs};
+    const uint64_t begin_ns = runner_wall_ns();
+    struct sweep_result result;
+    if (sweep_run(&request, &result) != SIM_OK) {
+        return errors_no_memory();
+    }
+    const bool ran = !result.failed || errors_add("could not start a worker process");
+    if (ran) {
+        report(suite, &(struct sweep_report){&request, &result, suite->tests->sets,
+                                             runner_wall_ns() - begin_ns});
+    }
+    sweep_result_release(&result);
+    return ran;
+}
+
+/* Load each test from `first` to `last`, and with `run` also run it. */
+static bool visit(struct suite *suite, uint64_t first, uint64_t last, bool run)
+{
+    bool good = true;
+    for (uint64_t i = first; i <= last && good && !interrupted(); i++) {
+        struct scenario scenario;
+        good = load_test(&scenario, cJSON_GetArrayItem(suite->files, (int)i)->valuestring,
+                         suite->tests->sets) &&
+               (!run || run_test(suite, &scenario));
+        scenario_release(&scenario);
+    }
+    return good;
+}
+
+static bool conclude(struct suite *suite)
+{
+    if (!suite->tests->json) {
+        (void)printf("%s%" PRIu64 " of %" PRIu64 " test%s passed.\n",
+                     interrupted() ? "Stopped: " : "", suite->count - suite->failed, suite->count,
+                     SIM_PLURAL(suite->count));
+        return true;
+    }
+    cJSON *object = cJSON_CreateObject();
+    (void)cJSON_AddBoolToObject(object, "met", suite->failed == 0);
+    (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
+    (void)cJSON_AddItemReferenceToObject(object, "tests", suite->results);
+    return result_json_print(object);
+}
+
+static int run_suite(struct suite *suite)
+{
+    const struct sweep_tests *tests = suite->tests;
+    struct output output;
+    for (const char *const *path = tests->paths; *path; path++) {
+        if (!add_files(suite->files, *path)) {
+            return EXIT_INPUT;
+        }
+    }
+    uint64_t first = 0;
+    uint64_t last = (uint64_t)cJSON_GetArraySize(suite->files) - 1;
+    if (!visit(suite, first, last, false) ||
+        (tests->shard && !shard_choose(tests->shard, &first, &last))) {
+        return EXIT_INPUT;
+    }
+    if (tests->junit) {
+        if (!output_open(&output, tests->junit, OUTPUT_TEXT)) {
+            errors_add("%s", output.error);
+            return EXIT_INPUT;
+        }
+        suite->junit = output.stream;
+        (void)fputs(SWEEP_JUNIT_BEGIN, suite->junit);
+    }
+    const bool ran = visit(suite, first, last, true);
+    if (tests->junit) {
+        (void)fputs(SWEEP_JUNIT_END, suite->junit);
+        if (!(ran && !interrupted() ? output_finish(&output) : output_finish_partial(&output))) {
+            errors_add("%s", output.error);
+            return EXIT_INPUT;
+        }
+    }
+    return !ran || !conclude(suite) ? EXIT_FAULT : suite->failed ? EXIT_UNMET : EXIT_MET;
+}
+
+int sweep_tests(const struct sweep_tests *tests)
+{
+    struct suite suite = {
+        .tests = tests, .files = cJSON_CreateArray(), .results = cJSON_CreateArray()};
+    const int code = run_suite(&suite);
+    cJSON_Delete(suite.files);
+    cJSON_Delete(suite.results);
+    return code;
+}

@@ -1,0 +1,106 @@
+/* `hunt`, `shrink --test`, and `sweep` of regression tests. */
+#include "tests/support/command_line.h"
+
+TestSuite(hunt, .init = make_folder, .fini = remove_folder);
+
+#define BUG "--set 'nodes[0].bugs=[\"R07_ack_before_fsync\"]' "
+#define NO_BUG "--set 'nodes[0].bugs=[]' "
+#define QUICK "--jobs 1 --out $D/out "
+
+static void write_system(const char *text)
+{
+    char command[1000];
+    (void)snprintf(command, sizeof command, "echo '%s' >$D/s.json", text);
+    shell(command);
+}
+
+#define RAFT "{\"nodes\": [{\"kind\": \"raft\"}]}"
+
+Test(hunt, saves_a_test_that_fails_only_with_the_bug)
+{
+    /* A stand-in for the built page. */
+    setenv("FALLACY_PAGE", folder, 1);
+    shell("cd $D && echo '<body><!--fallacy:data--></body>' >page.html && echo ' echo ' >kinds.txt "
+          "&& echo module >simulator.wasm.zlib");
+    write_system(RAFT);
+    cr_expect_eq(fallacy("hunt $D/s.json " BUG QUICK "--findings 1 --budget 1000000 --json"), 1);
+    EXPECT_SAYS("\"cpu_s\"");
+    EXPECT_SAYS("\"test\"");
+    shell("test -s $D/out/*.html && test -s $D/out/*.txt && test -s $D/out/shrunk/*.json");
+    EXPECT_EXIT(1, "sweep $D/out --set seed=500 --junit $D/r.xml", "failed ", "0 of 1 test passed");
+    shell("grep -q '<failure' $D/r.xml");
+    EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--junit $D/r.xml", "2 of 2 tests passed");
+    shell("test $(grep -c '<testsuite ' $D/r.xml) = 2 && ! grep -q '<failure' $D/r.xml");
+    EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--shard 1/2", "1 of 1 test passed");
+    EXPECT_EXIT(1,
+                "sweep $D/out --set 'clients=[]' --set 'faults=[]' --set duration=1ms "
+                "--set settle=0s",
+                "vacuous ", "UNMET");
+}
+
+Test(hunt, raises_no_false_alarm_and_says_what_never_happened)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(0,
+                "hunt $D/s.json " QUICK "--seeds 1..300 --set nodes[0].config.snapshot_threshold=0",
+                "0 findings in 300 seeds", "never sent\n  install_snapshot");
+    cr_expect(!exists("out"));
+}
+
+Test(hunt, keeps_what_the_scenario_states)
+{
+    write_system(
+        "{\"duration\": \"3s\", \"nodes\": [{\"kind\": \"raft\", \"name\": \"x\", \"count\": "
+        "7, \"config\": {\"read_mode\": \"lease\"}}], \"clients\": [{\"rate\": \"33/s\"}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 0");
+    shell("for word in '\"3s\"' '\"count\": 7' '\"lease\"' '\"no_op\": true' 33/s; do "
+          "grep -qF \"$word\" $D/out/*.json || exit 1; done");
+}
+
+Test(hunt, shards_divide_the_seeds)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--seeds 1..20 --shard 1/2 --budget 0",
+                "in 10 seeds");
+    shell("test -z \"$(ls $D/out | grep -Ev -- '-(1[1-9]|20).json')\"");
+}
+
+Test(hunt, ctrl_c_keeps_the_findings)
+{
+    write_system(RAFT);
+    shell("$FALLACY hunt $D/s.json " BUG QUICK "--for 1min >$D/said & "
+          "for i in $(seq 300); do ls $D/out/*.json >/dev/null 2>&1 && break; sleep 0.1; done; "
+          "kill -TERM $!; wait $!; test $? = 143 && grep -q Stopped $D/said");
+    EXPECT_EXIT(1, "sweep $D/out", "failed ");
+}
+
+Test(hunt, reports_bad_input)
+{
+    write_system("{\"nodes\": [{\"kind\": \"rafd\"}]}");
+    EXPECT_EXIT(2, "hunt $D/s.json", "s.json:1:", "did you mean");
+    write_system("{\"nodes\": [{\"kind\": \"raft\", \"start\": \"absent\"}]}");
+    EXPECT_EXIT(2, "hunt $D/s.json " QUICK, "without any fault, the system answers no operation");
+    write_system(RAFT);
+    EXPECT_EXIT(2, "hunt $D/s.json --for 10", "--for");
+    EXPECT_EXIT(2, "hunt $D/s.json --out $D/s.json", "cannot be written");
+    EXPECT_EXIT(2, "sweep scenarios/bugs/swarm_general.json", "--seeds is missing");
+    shell("mkdir $D/empty");
+    EXPECT_EXIT(2, "sweep $D/empty", "has no .json file");
+}
+
+Test(hunt, names_a_seed_that_runs_away)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..40 --set max_events=10000",
+                "cut short. The first is");
+}
+
+Test(hunt, shrink_writes_a_test)
+{
+    EXPECT_EXIT(0,
+                "shrink scenarios/bugs/swarm_general.json " BUG
+                "--test --budget 1000000 --out $D/t.json",
+                "new seeds");
+    EXPECT_EXIT(1, "sweep $D/t.json --set seed=900", "failed ");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "passed ");
+}
