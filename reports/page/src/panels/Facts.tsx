@@ -28,12 +28,16 @@ function factsOf({ run, moment }: Props, node: number): Map<string, string> {
   return new Map(all);
 }
 
-/** A fact that is 0 on every node gets no column. */
+/** A fact that is 0 or "no" on every node gets no column. */
+export function factColumns(rows: Map<string, string>[]): string[] {
+  return unique(rows.flatMap((row) => [...row.keys()])).filter((name) =>
+    rows.some((row) => !['', '0', 'no'].includes(row.get(name) ?? '')),
+  );
+}
+
 function GroupFacts({ nodes, ...props }: Props & { nodes: number[] }) {
   const rows = nodes.map((node) => factsOf(props, node));
-  const columns = unique(rows.flatMap((row) => [...row.keys()])).filter((name) =>
-    rows.some((row) => (row.get(name) || '0') !== '0'),
-  );
+  const columns = factColumns(rows);
   if (!columns.length) return null;
   return (
     <div class="facts">

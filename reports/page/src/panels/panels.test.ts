@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { range } from '../base/collections';
+import { factColumns } from './Facts';
 import { mergeRepeats, rowAt, search } from './listing';
 import { chooseIndices } from './log-table';
 
@@ -30,4 +31,10 @@ test('the matches of a search keep their times', async () => {
   const listing = { timesNs: [10, 20, 30], text: (row: number) => 'aba'[row] };
   const found = await search(listing, 'a', new AbortController().signal);
   expect([9, 10, 29, 30].map((timeNs) => rowAt(found, timeNs))).toEqual([-1, 0, 0, 1]);
+});
+
+test('a fact gets a column only if some node has it', () => {
+  const row = (term: string, controller: string) => new Map(Object.entries({ term, controller }));
+  expect(factColumns([row('2', 'no'), row('0', 'no'), new Map()])).toEqual(['term']);
+  expect(factColumns([row('0', 'no'), row('0', 'yes')])).toEqual(['controller']);
 });
