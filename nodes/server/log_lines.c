@@ -38,6 +38,7 @@ static void apply(struct server *server, struct sim_env *env, const struct serve
     if (rule->controller >= 0) {
         sim_publish(env, SERVER_FACT_CONTROLLER, rule->controller);
     }
+    server->hit_bug = server->hit_bug || rule->bug;
     if (rule->started) {
         server_note_started(server, env);
     }

@@ -37,6 +37,7 @@ struct server_rule {
     bool term;         /* The first group of the pattern is the term. */
     bool started;      /* The server has recovered its data and works. */
     bool fatal;        /* The line may explain an exit. */
+    bool bug;          /* The server has hit a bug, so a disk error does not excuse its exit. */
     bool show;         /* The story shows the line. */
 };
 

@@ -213,7 +213,8 @@ static void check_start(struct server *server, struct sim_env *env)
 static void server_ended(struct server *server, struct sim_env *env, const char *how)
 {
     const char *line = server->terminating ? "" : server_telling_line(server, env);
-    const bool excused = server->terminating || machine_disk_failed(server->machine);
+    const bool excused =
+        server->terminating || (machine_disk_failed(server->machine) && !server->hit_bug);
     char text[sizeof server->crash];
     (void)snprintf(text, sizeof text, "the server %s%s%s", how, colon_before(line), line);
     server->over = true;

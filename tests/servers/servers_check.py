@@ -111,6 +111,12 @@ def test_an_exit_after_a_disk_error_is_no_crash():
     assert result["verdicts"]["crash_free"] == result["verdicts"]["starts_again"] == "holds", result
 
 
+def test_a_disk_error_does_not_excuse_a_bug():
+    faults = [{"at": "1s", "disk": {"of": "n", "sync_error": "100%"}, "for": "1s"}]
+    result = run(toy("mishandles_errors", faults=faults), code=1)
+    assert result["details"]["crash_free"].endswith("panic: no file"), result
+
+
 def test_a_server_that_fails_at_a_restart_does_not_start_again():
     result = run(toy("fails_at_restart", faults=POWER_CUT), code=1)
     assert result["details"]["starts_again"].endswith("panic: cannot read the log"), result

@@ -168,8 +168,8 @@ static int flag_at(struct reader *r, const struct json_at *object, const char *k
 
 static struct server_rule read_rule(struct reader *r, const struct json_at *at)
 {
-    static const char *const keys[] = {"match",   "role",  "term", "controller",
-                                       "started", "fatal", "show", NULL};
+    static const char *const keys[] = {"match", "role", "term", "controller", "started",
+                                       "fatal", "bug",  "show", NULL};
     static const char *const roles[] = {"starting", "follower", "candidate", "leader", NULL};
     struct server_rule rule = {.match = "", .role = -1};
     if (!is_object(r, at, keys)) {
@@ -182,6 +182,7 @@ static struct server_rule read_rule(struct reader *r, const struct json_at *at)
     rule.term = flag_at(r, at, "term") > 0;
     rule.started = flag_at(r, at, "started") > 0;
     rule.fatal = flag_at(r, at, "fatal") > 0;
+    rule.bug = flag_at(r, at, "bug") > 0;
     rule.show = flag_at(r, at, "show") > 0;
     if (!rule.match[0]) {
         complain(r, at, "a rule needs a pattern in \"match\"");

@@ -32,6 +32,11 @@ for line in connection.makefile("rb"):
         registers[key] = value[0]
         os.write(file, b"%s %s\n" % (key, value[0]))
         if "does_not_sync" not in defects:
-            os.fsync(file)
+            try:
+                os.fsync(file)
+            except OSError:
+                if "mishandles_errors" in defects:
+                    panic("no file")
+                raise
     if not (value and "drops_answers" in defects and int(number) % 5 == 0):
         connection.sendall(b"%s %s\n" % (number, registers.get(key, b"0")))
