@@ -13,8 +13,9 @@ static const struct sim_operation_type operations[ETCD_OPERATION_COUNT] = {
     [ETCD_GET] = {"get", "Reads a key.", KEY, .reads = true, OWN},
     [ETCD_GET_PAST] = {"get_past", "Reads a key at an earlier revision.", KEY,
                        .expected = {"back", 0, 30}, .reads = true, OWN},
-    [ETCD_COMPACT] = {"compact", "Discards the history before an earlier revision.",
-                      .expected = {"back", 5, 50}, OWN},
+    [ETCD_COMPACT] = {"compact",
+                      "Discards the history before the newest revision, or an earlier one.",
+                      .expected = {"back", 0, 50}, OWN},
     [ETCD_WATCH] = {"watch",
                     "Watches all keys from now, from a past or a future revision, or from where "
                     "the last watch was. It replaces that watch; a node's first watch stays.",
@@ -26,6 +27,8 @@ static const struct sim_operation_type operations[ETCD_OPERATION_COUNT] = {
                          VALUE, OWN},
     [ETCD_DROP_LEASE] = {"drop_lease", "Stops renewing a node's oldest lease.", .reads = true, OWN},
     [ETCD_GET_LEASES] = {"get_leases", "Reads the keys of all leases.", .reads = true, OWN},
+    [ETCD_DEFRAGMENT] = {"defragment", "Makes a node rewrite its database file.", .reads = true,
+                         OWN},
 };
 
 static cJSON *request(const struct sim_operation *operation)

@@ -44,6 +44,7 @@ enum etcd_operation {
     ETCD_KEEP_LEASE,
     ETCD_DROP_LEASE,
     ETCD_GET_LEASES,
+    ETCD_DEFRAGMENT,
     ETCD_OPERATION_COUNT
 };
 

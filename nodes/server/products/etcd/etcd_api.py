@@ -99,6 +99,11 @@ async def compact(request: Body) -> Body:
     return {}
 
 
+async def defragment(request: Body) -> Body:
+    await etcd.call("Maintenance/Defragment", b"")
+    return {}
+
+
 # ---- Watches
 
 
@@ -225,5 +230,5 @@ async def get_leases(request: Body) -> Body:
 
 OPERATIONS: dict[str, Callable[[Body], Awaitable[Body]]] = {
     "put": put, "put_pair": put_pair, "delete": delete, "get": get, "get_past": get, "compact": compact,
-    "watch": watch, "watch_progress": watch_progress,
+    "defragment": defragment, "watch": watch, "watch_progress": watch_progress,
     "keep_lease": keep_lease, "drop_lease": drop_lease, "get_leases": get_leases}
