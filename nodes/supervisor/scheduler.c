@@ -9,10 +9,11 @@
 
 #define SLICE_NS (100 * SIM_US)
 #define CALL_NS (2 * SIM_US)
-/* A machine that is never idle is polling, and would make virtual time crawl. So a call costs twice
- * as much after each so many calls, up to 1 ms. */
-#define BUSY_CALLS 16384
-#define BUSY_DOUBLINGS_MAX 9
+/* Programs that poll, or that exchange messages without pause, are limited only by their cpu, and
+ * would make virtual time crawl. So the calls beyond one every BUSY_EVERY_NS are counted, and the
+ * cost of a call doubles with each BUSY_CALLS of them. */
+#define BUSY_EVERY_NS (50 * SIM_US)
+#define BUSY_CALLS 8192
 #define SWITCH_ONE_IN 8
 #define CLOCK_READS 200 /* Between two calls, before reading the clock counts as one. */
 #define COMPUTING_S_MAX 10
@@ -105,8 +106,10 @@ static void check_slowdown(struct machine *m, uint32_t program)
 static void charge_call(struct thread *t)
 {
     struct machine *m = t->machine;
-    const uint64_t nominal_ns = CALL_NS
-                                << smaller(m->busy_calls++ / BUSY_CALLS, BUSY_DOUBLINGS_MAX);
+    m->busy_until_ns =
+        (m->busy_until_ns > now_ns(m) ? m->busy_until_ns : now_ns(m)) + BUSY_EVERY_NS;
+    const uint64_t excess_calls = (m->busy_until_ns - now_ns(m)) / BUSY_EVERY_NS;
+    const uint64_t nominal_ns = CALL_NS << smaller(excess_calls / BUSY_CALLS, 9);
     const uint64_t ns = nominal_ns * SIM_PPM / sim_cpu_speed_ppm(m->env);
     m->shared.page->now_ns += ns;
     t->cpu_ns += ns;
@@ -232,7 +235,6 @@ static uint64_t run_slice(struct machine *m)
         m->idle = !t && !m->stops;
         if (m->idle) {
             const bool rests = next_ns - now_ns(m) > SLICE_NS;
-            m->busy_calls = rests ? 0 : m->busy_calls;
             m->busy_lines = rests ? 0 : m->busy_lines;
             return next_ns;
         }

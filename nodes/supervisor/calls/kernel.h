@@ -228,8 +228,8 @@ struct machine {
     struct queued_notice *notices;
     struct queued_notice *last_notice;
     struct queued_notice *taken;
-    uint64_t busy_calls; /* Since it was last idle; */
-    uint64_t busy_lines; /* and its output in that time. */
+    uint64_t busy_until_ns; /* When its calls so far would be over at a sustainable rate. */
+    uint64_t busy_lines;    /* Of output, since it was last idle. */
     uint64_t printed_bytes;
     uint64_t looked_at_tick;
     struct {

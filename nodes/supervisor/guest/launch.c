@@ -127,7 +127,7 @@ enum refusal {
 static _Noreturn void become_guest(pid_t supervisor, int shared, char *const *arguments,
                                    char *const *environment)
 {
-    (void)setsid(); /* Ctrl-C is for the simulator. */
+    (void)setpgid(0, 0); /* Ctrl-C is for the simulator. */
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != supervisor) {
         _exit(REFUSED_PTRACE);
