@@ -65,7 +65,8 @@ static void open_folders(struct machine *m, const char *folders)
 
 void machine_install(struct machine *machine, const char *path, const char *text)
 {
-    if (!inode_at(machine, path)) {
+    const struct inode *old = inode_at(machine, path);
+    if (!old || (old->real && S_ISREG(old->mode))) {
         disk_place(machine->disk, path, disk_text_inode(machine->disk, text, strlen(text)));
     }
 }

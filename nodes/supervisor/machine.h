@@ -44,8 +44,8 @@ void machine_stop(struct machine *machine);
  * where and when a program was installed. */
 void machine_mount(struct machine *machine, const char *path, const char *real_path);
 
-/* Create a file at the absolute `path`, with its folders, unless it exists. It is durable at once,
- * as if an administrator had installed it long ago. */
+/* Create a file at the absolute `path`, with its folders, unless the disk has one of its own. It is
+ * durable at once, as if an administrator had installed it long ago. */
 void machine_install(struct machine *machine, const char *path, const char *text);
 
 /* Start `command` with /bin/sh in `folder`, and return the program's number, from 0. `environment`

@@ -237,6 +237,8 @@ Test(supervisor, stores_into_a_mapping_need_a_sync)
     rig_plan(&stage, 1);
     EXPECT_IN(after_fault(SIM_FAULT_CRASH, 5, PROBE " mapped", "head -c 1 m; tr -cd u <m; echo ."),
               "\ns.\n");
+    EXPECT_IN(after_fault(SIM_FAULT_CRASH, 5, PROBE " mapped_by_child", "head -c 1 m; echo ."),
+              "\ns.\n");
     EXPECT_IN(after_fault(SIM_FAULT_KILL, 5, PROBE " mapped", "cat m; echo ."), "\nsu.\n");
     EXPECT_IN(after_fault(SIM_FAULT_CRASH, 35, PROBE " mapped", "cat m; echo ."), "\nsu.\n");
 }
@@ -285,6 +287,12 @@ Test(supervisor, changes_reach_the_real_file_system_only_in_open_folders)
     char *left = natively("grep -r . open shut");
     cr_expect_str_eq(left, "open/b:new\nshut/kept:old\n");
     free(left);
+}
+
+Test(supervisor, a_real_link_to_a_folder_can_be_removed)
+{
+    free(natively("mkdir d; touch d/a; ln -s d link"));
+    cr_expect_str_eq(rig_once("unlink link; ls", 1), "d\n" ENDED);
 }
 
 /* ---- Faults that are tied to a call ------------------------------------------------------------

@@ -96,6 +96,11 @@ static struct thread *leave_one_thread(struct thread *caller)
             t->wait = WAIT_ENDED;
         }
     }
+    for (struct process *child = m->processes; child; child = child->next) {
+        if (child->parent == caller->process) { /* No thread waits for it any more. */
+            child->vfork_parent = NULL;
+        }
+    }
     caller->process->thread_count = 1;
     return first;
 }

@@ -411,6 +411,7 @@ long lock_control(struct thread *t, struct file *file, int command);
 void locks_release(struct machine *m, struct inode *inode, const void *owner);
 
 /* memory.c */
+void mappings_copy(struct process *child, const struct process *parent);
 void mappings_release(struct process *process);
 /* Do two addresses, in different memories, show the same byte? */
 bool memory_is_shared(const struct thread *a, uint64_t in_a, const struct thread *b, uint64_t in_b);

@@ -33,6 +33,16 @@ void mappings_release(struct process *process)
     forget_within(process, 0, UINT64_MAX);
 }
 
+void mappings_copy(struct process *child, const struct process *parent)
+{
+    struct mapping **link = &child->mappings;
+    for (const struct mapping *each = parent->mappings; each; each = each->next) {
+        *link = disk_alloc(sizeof **link);
+        **link = (struct mapping){NULL, each->begin, each->end, each->inode_number};
+        link = &(*link)->next;
+    }
+}
+
 static void add_mapping(struct thread *t, struct inode *inode, uint64_t begin, uint64_t end)
 {
     forget_within(t->process, begin, end);
@@ -64,12 +74,15 @@ static long on_mmap(struct thread *t)
     const struct file *file = descriptor_file(t->process, int_argument(t, 4));
     uint64_t a[6];
     memcpy(a, t->arguments, sizeof a);
-    if (file && file->inode && file->inode->device == DEVICE_ZERO) {
+    if (!file || file->flags & O_PATH) {
+        return -EBADF;
+    }
+    if (file->inode && file->inode->device == DEVICE_ZERO) {
         a[3] |= MAP_ANONYMOUS;
         return guest_call(&t->guest, SYS_mmap, a);
     }
-    if (!file || !file->inode || !S_ISREG(file->inode->mode)) {
-        return file ? -ENODEV : -EBADF;
+    if (!file->inode || !S_ISREG(file->inode->mode)) {
+        return -ENODEV;
     }
     const long address = map_inode(t, file->inode, file->flags & O_ACCMODE, a);
     if (address >= 0 && a[3] & MAP_SHARED && a[2] & PROT_WRITE && !file->inode->is_open) {

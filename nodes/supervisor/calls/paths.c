@@ -73,7 +73,10 @@ static long on_open(struct thread *t)
 {
     struct disk *disk = t->machine->disk;
     const struct at at = at_of(t, t->arguments);
-    const int flags = t->call == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : (int)at.rest[0];
+    const int given = t->call == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : (int)at.rest[0];
+    /* O_PATH gives no access, so a real file is not copied, and must not become writable. */
+    const int flags =
+        given & O_PATH ? given & (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : given;
     const mode_t mode = (mode_t)at.rest[t->call != SYS_creat] & 07777 & ~t->process->umask;
     const bool exclusive = flags & O_CREAT && flags & O_EXCL;
     char path[PATH_MAX];

@@ -245,6 +245,7 @@ static struct process *copy_process(struct machine *m, struct process *parent, u
     child->umask = parent->umask;
     child->executable = parent->executable;
     disk_hold(child->executable);
+    mappings_copy(child, parent);
     memcpy(child->actions, parent->actions, sizeof child->actions);
     for (uint32_t i = parent->descriptor_count; i-- > 0;) {
         const struct descriptor *descriptor = &parent->descriptors[i];

@@ -165,7 +165,8 @@ static long read_socket(struct thread *t, struct file *file, struct transfer *tr
     }
     if (socket->error || socket->read_ended || transfer->size_bytes == 0) {
         transfer->address_bytes = 0;
-        return t->done_bytes ? (long)t->done_bytes : take_error(socket);
+        /* EPIPE: the peer closed in order before its reset, so only a write fails. */
+        return t->done_bytes || socket->error == EPIPE ? (long)t->done_bytes : take_error(socket);
     }
     if (socket->is_stream && socket->state < SOCKET_CONNECTING) {
         return -ENOTCONN;

@@ -99,6 +99,9 @@ long disk_link(struct disk *disk, const struct place *place, struct inode *inode
 
 static bool has_files(struct disk *disk, struct inode *folder)
 {
+    if (!S_ISDIR(folder->mode)) { /* Listing a real link would follow it. */
+        return false;
+    }
     disk_list(disk, folder);
     for (size_t i = 0; i < folder->entry_count; i++) {
         if (folder->entries[i].inode) {

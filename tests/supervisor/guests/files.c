@@ -138,6 +138,9 @@ static void mappings(void)
     (void)printf("%s %s\n", shared, own);
     show_read(file);
     (void)SHOW(mmap(NULL, 4096, PROT_WRITE, MAP_SHARED, open("m", O_RDONLY), 0));
+    const int path_only = open("m", O_PATH | O_RDWR | O_TRUNC);
+    (void)SHOW(mmap(NULL, 4096, PROT_WRITE, MAP_SHARED, path_only, 0) == MAP_FAILED ? errno : 0);
+    (void)SHOW(fcntl(path_only, F_GETFL) & O_ACCMODE);
 }
 
 static void locks(void)

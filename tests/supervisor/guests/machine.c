@@ -100,16 +100,30 @@ static void sleep_until_wall(void)
 }
 
 /* Each boot shows the file, and stores one letter with msync and one without. */
-static void mapped(void)
+static void map_letters(bool child_syncs)
 {
     const int file = open("/data/m", O_CREAT | O_RDWR, 0644);
     show_read(file);
     (void)SHOW(ftruncate(file, 2));
     char *letters = mmap(NULL, 2, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     letters[0] = 's';
-    (void)msync(letters, 2, MS_SYNC);
+    const pid_t child = child_syncs ? fork() : -1;
+    if (child == 0) {
+        _exit(msync(letters, 2, MS_SYNC));
+    }
+    (void)(child_syncs ? status_of(child) : msync(letters, 2, MS_SYNC));
     letters[1] = 'u';
     (void)pause();
+}
+
+static void mapped(void)
+{
+    map_letters(false);
+}
+
+static void mapped_by_child(void)
+{
+    map_letters(true);
 }
 
 static int open_port(int type, const char *host, bool binds)
@@ -215,6 +229,7 @@ const struct probe machine_probes[] = {{"chance", chance},
                                        {"wait_on_clock", wait_on_clock},
                                        {"sleep_until_wall", sleep_until_wall},
                                        {"mapped", mapped},
+                                       {"mapped_by_child", mapped_by_child},
                                        {"tcp_receiver", tcp_receiver},
                                        {"tcp_sender", tcp_sender},
                                        {"udp_receiver", udp_receiver},

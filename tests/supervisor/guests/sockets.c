@@ -78,6 +78,7 @@ static void closing(void)
     (void)SHOW(close(ends[1]) + events_of(ends[0]));
     (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
     (void)SHOW(events_of(ends[0]));
+    show_read(ends[0]);
     (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
     connect_pair(ends);
     (void)SHOW(write(ends[0], "unread", 6));
