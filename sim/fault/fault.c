@@ -38,7 +38,12 @@ enum sim_status sim_faults_init(struct sim_world *world)
     }
     world->fault_runs = (struct sim_fault_run *)(void *)(schedule + 1);
     for (uint32_t i = 0; i < world->fault_count; i++) {
-        arm(world, i, world->faults[i].at_ns);
+        const struct sim_fault *f = &world->faults[i];
+        if (f->tie.present && f->at_ns == 0 && !f->when.present) {
+            sim_tied_wait(world, i); /* An event would come after the first boots. */
+        } else {
+            arm(world, i, f->at_ns);
+        }
     }
     return world->out_of_memory ? SIM_ENOMEM : SIM_OK;
 }

@@ -115,6 +115,13 @@ Test(tied, it_follows_a_restart)
     cr_expect(story_says("partition begins: n3 from all others, just after it starts"));
 }
 
+Test(tied, it_sees_the_first_start)
+{
+    run("{\"at\": \"0s\", \"after\": \"start\", \"isolate\": \"n3\"}");
+    cr_expect(story_says("partition begins: n3 from all others, just after it starts"));
+    cr_expect_str_eq(sim_world_notes(world), "");
+}
+
 Test(tied, one_that_never_struck_is_reported)
 {
     run("{\"at\": \"1s\", \"after\": \"write\", \"file\": \"77\", \"crash\": \"n1\"}");
