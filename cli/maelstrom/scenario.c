@@ -9,9 +9,8 @@
 #define START_MS 1000 /* Programs have this long to start before the time limit counts. */
 #define TIMEOUT_MS 5000
 #define KEYS 3
-#define MESSAGE_LIMIT                                                                              \
-    5000 /* A second, for a node; each operation adds two for each other node.                     \
-          */
+/* Messages a second for each node. Each operation adds two for each other node. */
+#define MESSAGE_LIMIT 5000
 
 static bool is(const struct maelstrom_test *test, const char *workload)
 {
