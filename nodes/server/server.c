@@ -134,6 +134,18 @@ static const char *given_or(const struct sim_env *env, uint32_t setting, const c
     return sim_setting(env, setting) >= 0 ? sim_setting_text(env, setting) : otherwise;
 }
 
+/* After a restart, the check starts_again judges the server instead. In a short run, the timer
+ * fires just before the end, so that a server that never listens is no violation of liveness. */
+static void await_start(struct server *server, struct sim_env *env)
+{
+    const uint64_t due_ns = sim_progress_due_ns(env);
+    const uint64_t left_ns = due_ns - due_ns / 100;
+    if (sim_boots(env) == 1) {
+        server->run_is_short = left_ns < LISTEN_NS;
+        sim_timer_set(env, server->timer, server->run_is_short ? left_ns : LISTEN_NS);
+    }
+}
+
 static void boot(struct server *server, struct sim_env *env)
 {
     server->product = server_product_of(sim_own_kind(env));
@@ -159,9 +171,7 @@ static void boot(struct server *server, struct sim_env *env)
         server_greet_adapter(server, env);
     }
     server->timer = sim_timers(env, 1);
-    if (sim_boots(env) == 1) { /* After a restart, the check starts_again judges the server. */
-        sim_timer_set(env, server->timer, LISTEN_NS);
-    }
+    await_start(server, env);
     machine_run(server->machine);
 }
 
@@ -197,16 +207,17 @@ static const char *colon_before(const char *line)
 
 static void check_start(struct server *server, struct sim_env *env)
 {
+    const char *when = server->run_is_short ? "before the end of the run" : "within 30 s";
     char port[32] = "any port";
     if (server->product->description.port) {
         (void)snprintf(port, sizeof port, "port %u", server->product->description.port);
     }
     if (!server->listens) {
-        server_give_up(server, env, "has a server that did not listen on %s within 30 s%s%s", port,
+        server_give_up(server, env, "has a server that did not listen on %s %s%s%s", port, when,
                        server->last_line[0] ? "; its last line: " : "", server->last_line);
     } else if (server->adapter != SIM_NOBODY && !server->adapter_is_ready) {
-        server_give_up(server, env,
-                       "has an adapter that did not answer the message \"init\" within 30 s");
+        server_give_up(server, env, "has an adapter that did not answer the message \"init\" %s",
+                       when);
     }
 }
 
@@ -288,9 +299,8 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
         machine_run(server->machine);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == server->timer) {
         check_start(server, env);
-    } else if (machine_event(server->machine, event) && event->kind == SIM_EVENT_RESUME &&
-               sim_boots(env) == 1) {
-        sim_timer_set(env, server->timer, LISTEN_NS); /* A pause does not count. */
+    } else if (machine_event(server->machine, event) && event->kind == SIM_EVENT_RESUME) {
+        await_start(server, env); /* A pause does not count. */
     }
     struct machine_notice notice;
     while (!server->over && machine_next(server->machine, &notice)) {

@@ -28,6 +28,7 @@ struct server {
     bool listens;
     bool started;
     bool adapter_is_ready;
+    bool run_is_short; /* The server has less than 30 s for its first start. */
     bool terminating;
     bool over; /* The node exits after this event. */
     char fatal_line[SERVER_LINE_BYTES];

@@ -224,6 +224,21 @@ def test_a_server_that_cannot_work_is_no_finding():
     refused({"product": TOY}, "does not support the operation cas", clients=[{"operations": {"cas": 1}}])
 
 
+def test_a_wrong_port_is_no_finding_in_a_short_run():
+    toy_files = (Path(TOY) / "product.json").read_text().replace("{product}", TOY)
+    Path("product.json").write_text(toy_files.replace("7000", "7001"))
+    refused({"product": "product.json"}, "did not listen on port 7001 before the end", settle="5s")
+
+
+def test_a_file_of_the_description_hides_a_real_one():
+    real = Path("real.conf").resolve()
+    real.write_text("real\n")
+    Path("product.json").write_text(json.dumps(
+        {"name": "a", "command": f"cat {real}; exit 3", "files": {str(real): ["described"]}}))
+    refused({"product": "product.json"}, "before it listened: described", clients=[])
+    assert real.read_text() == "real\n"
+
+
 def test_a_placeholder_may_contain_itself():
     Path("product.json").write_text('{"name": "a", "command": "echo {peers}; exit 3", "peer": "a{peers}"}')
     refused({"product": "product.json"}, "exited with code 3 before it listened: aa{peers}", clients=[])
