@@ -26,9 +26,8 @@ ROOT = Path(__file__).resolve().parent.parent
 FOLDERS = ["sim", "nodes", "scenarios", "reports", "cli", "tests", "docs"]
 GAP = "..."
 PAGE = Path(os.environ.get("FALLACY_PAGE", ROOT / "build-page"))
-CACHE = Path(
-    os.environ.get("FALLACY_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "fallacy")
-)
+CACHES = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+CACHE = Path(os.environ.get("FALLACY_CACHE") or CACHES / "fallacy")
 OPTIONAL = {
     "page": (PAGE / "page.html").exists(),
     "tshark": shutil.which("tshark") is not None,

@@ -47,6 +47,13 @@ Test(hunt, raises_no_false_alarm_and_says_what_never_happened)
     cr_expect(!exists("out"));
 }
 
+/* A hunt found this in Raft itself. */
+Test(hunt, raft_syncs_what_a_killed_process_left_in_the_cache)
+{
+    EXPECT_EXIT(0, "sweep tests/raft/killed_before_sync.json --seeds 1..10 --jobs 1",
+                "match_honest");
+}
+
 Test(hunt, keeps_what_the_scenario_states)
 {
     write_system(

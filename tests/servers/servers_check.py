@@ -355,9 +355,9 @@ def test_etcd_transactions_are_strictly_serializable():
 
 def long_etcd_keeps_the_guarantees_of_its_api():
     need("etcd", "3.6.17")
-    verdicts = run(ROOT / "scenarios/servers/swarm_etcd_api.json", "--set", 'nodes[0].config.version="3.6.17"')
-    own = [name for name in verdicts["verdicts"] if name.startswith(("revisions_", "watch_", "leases_"))]
-    assert [verdicts["verdicts"][name] for name in own] == ["holds"] * 10, verdicts
+    result = run(ROOT / "scenarios/servers/swarm_etcd_api.json", "--set", 'nodes[0].config.version="3.6.17"')
+    own = [name for name in result["verdicts"] if name.startswith(("revisions_", "watch_", "leases_"))]
+    assert [result["verdicts"][name] for name in own] == ["holds"] * 10, result
 
 
 def long_a_deposed_etcd_leader_renews_a_lease():

@@ -118,11 +118,12 @@ Test(etcd_checks, a_key_has_one_history)
 Test(etcd_checks, a_key_may_be_absent_only_after_a_delete)
 {
     EXPECT("hX.........", TWO_PUTS, ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
-    EXPECT("h..........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':13}", ASK(4, get),
+    EXPECT("h..........", TWO_PUTS, ASK(3, delete_key), "<{'in_reply_to':3,'code':13}", ASK(4, get),
            GET_OK(4, 4, "[1,4,0,null]"));
-    EXPECT("hX.........", TWO_PUTS, ASK(3, delete), "<{'in_reply_to':3,'code':11}", ASK(4, get),
+    EXPECT("hX.........", TWO_PUTS, ASK(3, delete_key), "<{'in_reply_to':3,'code':11}", ASK(4, get),
            GET_OK(4, 4, "[1,4,0,null]"));
-    EXPECT("h..........", TWO_PUTS, ASK(3, delete), "!", ASK(3, get), GET_OK(3, 4, "[1,4,0,null]"));
+    EXPECT("h..........", TWO_PUTS, ASK(3, delete_key), "!", ASK(3, get),
+           GET_OK(3, 4, "[1,4,0,null]"));
 }
 
 /* Revisions 2 and 4 put key 1, and revision 3 puts keys 1 and 2. */

@@ -9,7 +9,7 @@ static const struct sim_operation_type operations[ETCD_OPERATION_COUNT] = {
     [ETCD_PUT] = {"put", "Puts a key.", KEY, VALUE, OWN},
     [ETCD_PUT_PAIR] = {"put_pair", "Puts a key and the next one in one transaction.", KEY, VALUE,
                        OWN},
-    [ETCD_DELETE] = {"delete", "Deletes a key.", KEY, OWN},
+    [ETCD_DELETE] = {"delete_key", "Deletes a key.", KEY, OWN},
     [ETCD_GET] = {"get", "Reads a key.", KEY, .reads = true, OWN},
     [ETCD_GET_PAST] = {"get_past", "Reads a key at an earlier revision.", KEY,
                        .expected = {"back", 0, 30}, .reads = true, OWN},

@@ -127,7 +127,7 @@ void etcd_note_request(struct etcd_checks *c, uint32_t node, const cJSON *body)
     const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
     const uint64_t id = etcd_number(body, "msg_id");
     const uint64_t number = etcd_number(body, "key");
-    struct etcd_key *deleted = strcmp(type, "delete") == 0 ? key_of(c, number) : NULL;
+    struct etcd_key *deleted = strcmp(type, "delete_key") == 0 ? key_of(c, number) : NULL;
     sim_checker_put(map, etcd_map(ETCD_FLOOR, node), id, c->revision);
     /* A restarted node counts its requests from 1 again, so an old entry must be replaced. */
     if (deleted || sim_checker_get(map, etcd_map(ETCD_DELETING, node), id)) {

@@ -54,9 +54,9 @@ def put_request(key: int, value: int) -> bytes:
 
 def after_puts(request: Body, revision: int, responses: list[Message]) -> Body:
     keys = range(request["key"], request["key"] + len(responses))
-    return {"revision": revision, "wrote": True,
-            "changes": [[key, revision, request["value"]] for key in keys],
-            "states": [state(key, revision - 1, each.get(2)) for key, each in zip(keys, responses, strict=True)]}
+    before = [state(key, revision - 1, each.get(2)) for key, each in zip(keys, responses, strict=True)]
+    return {"revision": revision, "wrote": True, "states": before,
+            "changes": [[key, revision, request["value"]] for key in keys]}
 
 
 async def put(request: Body) -> Body:
@@ -82,7 +82,7 @@ async def in_history(method: str, message: bytes) -> Message:
     try:
         return await etcd.call(method, message)
     except Status as status:
-        if "required revision" in status.body["text"]:  # It is compacted, or in the future.
+        if "required revision" in str(status):  # It is compacted, or in the future.
             raise Mismatch from status
         raise
 
@@ -229,6 +229,6 @@ async def get_leases(request: Body) -> Body:
 
 
 OPERATIONS: dict[str, Callable[[Body], Awaitable[Body]]] = {
-    "put": put, "put_pair": put_pair, "delete": delete, "get": get, "get_past": get, "compact": compact,
-    "defragment": defragment, "watch": watch, "watch_progress": watch_progress,
+    "put": put, "put_pair": put_pair, "delete_key": delete, "get": get, "get_past": get,
+    "compact": compact, "defragment": defragment, "watch": watch, "watch_progress": watch_progress,
     "keep_lease": keep_lease, "drop_lease": drop_lease, "get_leases": get_leases}
