@@ -111,6 +111,10 @@ static void put_type(cJSON *schema, const struct sim_knob *k)
                                                : definitions[k->type]);
         break;
     }
+    if (k->type == SIM_KNOB_DELAY && k->minimum > 0) { /* A constant one must not be 0. */
+        schema_reference(write_object(schema, "if"), "duration");
+        schema_reference(write_object(schema, "then"), "positive_duration");
+    }
 }
 
 void schema_properties(cJSON *schema, const struct sim_knob *table, uint32_t fields)
