@@ -3,6 +3,10 @@
 #ifndef TESTS_SUPERVISOR_GUESTS_PROBE_H
 #define TESTS_SUPERVISOR_GUESTS_PROBE_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
