@@ -9,9 +9,8 @@ from pathlib import Path
 
 def main() -> None:
     out, vdso, *compiler = sys.argv[1:]
-    macros = subprocess.run(
-        [*compiler, "-dM", "-E", "-"], input="#include <sys/syscall.h>", text=True, capture_output=True, check=True
-    ).stdout
+    source = "#include <sys/syscall.h>"
+    macros = subprocess.check_output([*compiler, "-dM", "-E", "-"], input=source, text=True)
     calls = sorted((int(number), name) for name, number in re.findall(r"#define __NR_(\w+) (\d+)\b", macros))
     names = ", ".join(f'[{number}] = "{name}"' for number, name in calls if number < 512)
     image = ", ".join(map(str, Path(vdso).read_bytes()))
