@@ -39,7 +39,9 @@ static const struct server_extension log_extension = {
     .answer = log_answer,
 };
 
-static const struct server_extension *const extensions[] = {&etcd_extension, &log_extension, NULL};
+enum { EXTENSION_COUNT = 2 };
+static const struct server_extension *const extensions[EXTENSION_COUNT + 1] = {
+    &etcd_extension, &log_extension, NULL};
 
 const struct server_extension *server_extension_find(const char *name)
 {
@@ -52,7 +54,6 @@ const struct server_extension *server_extension_find(const char *name)
 
 const struct sim_node_kind *const *server_kinds_with_extensions(size_t *count)
 {
-    enum { EXTENSION_COUNT = sizeof extensions / sizeof *extensions - 1 };
     static const struct sim_node_kind *all[NODE_REGISTRY_MAX + EXTENSION_COUNT];
     static struct sim_node_kind kinds[EXTENSION_COUNT];
     static char names[EXTENSION_COUNT][48];

@@ -433,9 +433,9 @@ Test(process, files_are_on_the_simulated_disk, .init = make_folder, .fini = remo
 /* Go's library writes the end of a line by itself, and its runtime may wait in between. */
 Test(process, a_line_may_be_written_in_parts)
 {
-    const char *const sets[] = {"nodes[0].config.command=read init; printf "
-                                "'{\"dest\":\"c0\",\"body\":{}}'; sleep 0.1; echo; read end",
-                                "clients=[]", "faults=[]", "duration=12s",
+    const char *const command = "nodes[0].config.command=read init; printf "
+                                "'{\"dest\":\"c0\",\"body\":{}}'; sleep 0.1; echo; read end";
+    const char *const sets[] = {command, "clients=[]", "faults=[]", "duration=12s",
                                 "expect={\"crash_free\": \"holds\"}"};
     const struct outcome outcome = run(STORE, sets, 5);
     cr_expect_str_eq(outcome.detail, "");
