@@ -98,7 +98,10 @@ bool sim_at_call(struct sim_env *env, enum sim_tied_call kind, bool after, const
     return due;
 }
 
-void sim_faults_model_call(struct sim_env *env, enum sim_tied_call kind, bool after, uint32_t file)
+/* It must not be inlined: some functions that write to a disk inline all that they call, and gcc's
+ * link-time optimisation does not finish if that includes the faults. */
+SIM_RARE void sim_faults_model_call(struct sim_env *env, enum sim_tied_call kind, bool after,
+                                    uint32_t file)
 {
     char number[16];
     if (!env->kind->stopped) { /* Else it reports the calls of its program itself. */
