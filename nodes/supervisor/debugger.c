@@ -157,6 +157,7 @@ static const char *access_memory(const char *packet)
 static const char *access_registers(const char *packet)
 {
     struct guest *guest = &selected()->guest;
+    guest_hold(guest);
     uint8_t *values = (uint8_t *)&guest->registers;
     char *at = session.reply;
     if (packet[0] == 'P') {

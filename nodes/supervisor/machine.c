@@ -1,5 +1,7 @@
 #include "nodes/supervisor/machine.h"
 
+#include <unistd.h>
+
 #include "nodes/supervisor/debugger.h"
 #include "nodes/supervisor/scheduler.h"
 
@@ -130,6 +132,7 @@ void machine_stop(struct machine *machine)
     for (struct program *program = m->programs; program < m->programs + m->program_count;
          program++) {
         file_release(m, program->input);
+        (void)close(program->listener);
         free(program->lines[0].data);
         free(program->lines[1].data);
     }
@@ -174,7 +177,7 @@ uint32_t machine_start(struct machine *machine, const char *command, const char 
     input[0]->references++;
     input[1]->references++;
     m->programs = disk_resize(m->programs, m->program_count * sizeof *m->programs);
-    m->programs[number] = (struct program){.input = input[1]};
+    m->programs[number] = (struct program){.input = input[1], .listener = -1};
     if (!inode_at(m, folder)) { /* It lies in one of the folders that are hidden. */
         machine_mount(m, folder, folder);
     }
@@ -182,6 +185,7 @@ uint32_t machine_start(struct machine *machine, const char *command, const char 
         struct process *process = process_new(m, number);
         struct thread *t = thread_new(m, process, &guest);
         m->programs[number].process_id = process->group = process->id;
+        m->programs[number].listener = guest.listener;
         process->folder = inode_at(m, folder);
         process->executable = inode_at(m, "/bin/sh");
         process->umask = 022;

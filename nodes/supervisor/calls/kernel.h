@@ -190,6 +190,7 @@ struct program {
     int process_id;
     struct file *input;    /* The writing end of its stdin. */
     struct bytes lines[2]; /* The unfinished lines of stdout and stderr. */
+    int listener;          /* As in struct guest. */
 };
 
 struct queued_notice;

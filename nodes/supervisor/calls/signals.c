@@ -60,6 +60,7 @@ void signal_interrupt(struct thread *t)
         call_finish(t, (long)t->done_bytes);
     } else if (t->restarts && t->process->actions[number - 1].flags & SA_RESTART) {
         call_finish(t, t->call);
+        guest_hold(&t->guest);
         t->guest.registers.rip -= 2; /* Back to the syscall instruction. */
     } else {
         (void)time_put(t, t->remaining_at, time_is_up(t) ? 0 : t->deadline_ns - now_ns(t->machine));

@@ -2,9 +2,13 @@
 #include "nodes/supervisor/guest/guest.h"
 
 #include <errno.h>
+#include <linux/seccomp.h>
+#include <poll.h>
 #include <sched.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/ptrace.h>
+#include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -12,6 +16,7 @@
 #include <unistd.h>
 
 #define NO_CALL ((unsigned long long)-1) /* As orig_rax: the kernel skips the call. */
+#define NOTIFIED (-3)
 #define TICKED (-2)
 #define GONE (-1)
 
@@ -45,6 +50,70 @@ static void load_registers(struct guest *guest)
     guest->changed = false;
 }
 
+static bool receive_notification(struct guest *guest)
+{
+    struct seccomp_notif call = {0};
+    if (ioctl(guest->listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) {
+        return false;
+    }
+    const __u64 *a = call.data.args;
+    guest->registers = (struct user_regs_struct){.orig_rax = (unsigned)call.data.nr,
+                                                 .rdi = a[0],
+                                                 .rsi = a[1],
+                                                 .rdx = a[2],
+                                                 .r10 = a[3],
+                                                 .r8 = a[4],
+                                                 .r9 = a[5]};
+    guest->notification = call.id;
+    guest->notified = true;
+    return true;
+}
+
+static void answer_notification(struct guest *guest)
+{
+    struct seccomp_notif_resp answer = {.id = guest->notification,
+                                        .val = (__s64)guest->registers.rax};
+    while (ioctl(guest->listener, SECCOMP_IOCTL_NOTIF_SEND, &answer) != 0 && errno == EINTR) {
+    }
+    guest->notified = false;
+    guest->changed = false;
+}
+
+/* As next_status(), or NOTIFIED. */
+static int next_status_or_call(struct guest *guest)
+{
+    struct pollfd files[2] = {{guest->listener, POLLIN, 0}, {guest_stops_file(), POLLIN, 0}};
+    while (guest->listener >= 0 && !(files[0].revents & POLLHUP)) {
+        const bool ticked = poll(files, 2, -1) < 0;
+        if (files[0].revents & POLLIN && receive_notification(guest)) {
+            return NOTIFIED;
+        }
+        struct signalfd_siginfo ignored;
+        int status = 0;
+        (void)!read(guest_stops_file(), &ignored, sizeof ignored);
+        if (waitpid(guest->id, &status, __WALL | WNOHANG) != 0) {
+            return WIFSTOPPED(status) ? status : GONE;
+        }
+        if (ticked) {
+            return guest_memory_bytes(guest) > 0 ? TICKED : GONE;
+        }
+    }
+    return next_status(guest);
+}
+
+/* The signal stops the guest as it leaves the call, before its next instruction. */
+void guest_hold(struct guest *guest)
+{
+    if (guest->notified) {
+        const long result = (long)guest->registers.rax;
+        (void)syscall(SYS_tgkill, guest->process, guest->id, SIGSTOP);
+        answer_notification(guest);
+        (void)next_stop(guest);
+        load_registers(guest);
+        guest_return(guest, result);
+    }
+}
+
 void guest_resume(struct guest *guest, int signal)
 {
     if (guest->cpu != guest_core()) {
@@ -54,6 +123,11 @@ void guest_resume(struct guest *guest, int signal)
         CPU_SET(guest->cpu, &core);
         (void)sched_setaffinity(guest->id, sizeof core, &core);
     }
+    if (guest->notified && !guest->steps) {
+        answer_notification(guest);
+        return;
+    }
+    guest_hold(guest);
     if (guest->changed) {
         (void)ptrace(PTRACE_SETREGS, guest->id, NULL, &guest->registers);
         guest->changed = false;
@@ -65,9 +139,9 @@ void guest_resume(struct guest *guest, int signal)
 enum guest_stop guest_wait(struct guest *guest, siginfo_t *signal)
 {
     for (;;) {
-        const int status = next_status(guest);
+        const int status = next_status_or_call(guest);
         if (status < 0) {
-            return status == TICKED ? GUEST_TICK : GUEST_GONE;
+            return status == NOTIFIED ? GUEST_AT_CALL : status == TICKED ? GUEST_TICK : GUEST_GONE;
         }
         if (is_event(status, PTRACE_EVENT_SECCOMP)) {
             load_registers(guest);
@@ -106,6 +180,7 @@ int guest_next_trap(struct guest *guest)
 
 int guest_begin_call(struct guest *guest, long number, const uint64_t arguments[6])
 {
+    guest_hold(guest);
     struct user_regs_struct registers = guest->registers;
     registers.rip = GUEST_STUB_AT;
     registers.orig_rax = NO_CALL;
@@ -180,6 +255,7 @@ void guest_kill(struct guest *guest)
 
 void guest_raise(struct guest *guest, const siginfo_t *info)
 {
+    guest_hold(guest);
     (void)syscall(SYS_tgkill, guest->process, guest->id, info->si_signo);
     int status;
     do {
@@ -198,15 +274,17 @@ void guest_enter_handler(struct guest *guest, int signal, uint64_t mask)
                       sizeof mask);
 }
 
-uint64_t guest_signal_mask(const struct guest *guest)
+uint64_t guest_signal_mask(struct guest *guest)
 {
     uint64_t mask = 0;
+    guest_hold(guest);
     (void)ptrace(PTRACE_GETSIGMASK, guest->id, sizeof mask, &mask);
     return mask;
 }
 
 void guest_set_signal_mask(struct guest *guest, uint64_t mask)
 {
+    guest_hold(guest);
     (void)ptrace(PTRACE_SETSIGMASK, guest->id, sizeof mask, &mask);
 }
 

@@ -3,7 +3,11 @@
  *
  * A seccomp filter stops a guest at every system call except those that only change its own memory.
  * The kernel never executes such a call. The supervisor sets the result, and if it needs the kernel
- * (for clone, execve and mmap), it makes a call of its own in the guest with guest_call(). */
+ * (for clone, execve and mmap), it makes a call of its own in the guest with guest_call().
+ *
+ * Most calls need only their arguments and a result. Where the kernel allows it, they arrive as
+ * seccomp notifications, which cost half as much as a stop by ptrace. A guest cannot tell which way
+ * its call took. */
 #ifndef NODES_SUPERVISOR_GUEST_GUEST_H
 #define NODES_SUPERVISOR_GUEST_GUEST_H
 
@@ -25,9 +29,12 @@ struct guest {
     pid_t id;
     pid_t process;
     struct user_regs_struct registers;
-    bool changed; /* The kernel does not have `registers` yet. */
-    bool steps;   /* A debugger wants it to stop after one instruction. */
-    int cpu;      /* The real one to which it is bound. */
+    bool changed;  /* The kernel does not have `registers` yet. */
+    bool steps;    /* A debugger wants it to stop after one instruction. */
+    int cpu;       /* The real one to which it is bound. */
+    int listener;  /* Delivers the notifications of its program; -1: there are none. */
+    bool notified; /* It awaits the answer to `notification`: `registers` has only the call. */
+    uint64_t notification;
 };
 
 struct guest_shared {
@@ -61,7 +68,8 @@ void guest_shared_close(struct guest_shared *shared);
 
 #define GUEST_USER 1000 /* The user and group id that guests see. */
 
-/* Start /bin/sh, stopped before its first instruction. `random` becomes its AT_RANDOM. */
+/* Start /bin/sh, stopped before its first instruction. `random` becomes its AT_RANDOM. The caller
+ * closes its `listener` after it and all its descendants have ended. */
 bool guest_launch(struct guest *guest, const struct guest_shared *shared, const char *command,
                   const char *const *environment, const uint8_t random[16]);
 
@@ -85,6 +93,9 @@ enum guest_stop {
 void guest_resume(struct guest *guest, int signal);
 enum guest_stop guest_wait(struct guest *guest, siginfo_t *signal);
 
+/* Make all of `registers` valid, and the guest ready for ptrace. */
+void guest_hold(struct guest *guest);
+
 /* Set the result of the call at which it stands. */
 void guest_return(struct guest *guest, long result);
 
@@ -107,7 +118,7 @@ void guest_kill(struct guest *guest);
 void guest_raise(struct guest *guest, const siginfo_t *info);
 /* After guest_raise(): enter the handler, which restores `mask` when it returns. */
 void guest_enter_handler(struct guest *guest, int signal, uint64_t mask);
-uint64_t guest_signal_mask(const struct guest *guest);
+uint64_t guest_signal_mask(struct guest *guest);
 void guest_set_signal_mask(struct guest *guest, uint64_t mask);
 
 /* Its memory. False unless all bytes were copied. */
@@ -136,6 +147,7 @@ void guest_watch_begin(void);
 void guest_watch_end(void);
 uint64_t guest_ticks(void); /* So far. */
 int guest_core(void);
+int guest_stops_file(void); /* A signalfd that becomes readable when any guest stops or ends. */
 
 uint64_t guest_cpu_ns(const struct guest *guest);       /* Real, of its process. */
 uint64_t guest_memory_bytes(const struct guest *guest); /* Resident; 0: it has ended. */

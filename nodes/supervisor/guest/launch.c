@@ -10,6 +10,7 @@
 #include <linux/seccomp.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -19,8 +20,20 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define SHARED_FILE 3 /* The only real descriptor that a guest keeps. */
+#define SHARED_FILE 3   /* The only real descriptor that a guest keeps. */
+#define LISTENER_FILE 0 /* The lowest free descriptor, when the filter is installed. */
 #define PATH_BYTES 40
+
+#ifndef SECCOMP_IOCTL_NOTIF_SET_FLAGS /* Linux 6.6 */
+#define SECCOMP_IOCTL_NOTIF_SET_FLAGS SECCOMP_IOW(4, __u64)
+#define SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP 1UL
+#endif
+#ifndef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV /* Linux 5.19 */
+#define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1UL << 5)
+#endif
+
+/* Until an old kernel or a container turns out to refuse notifications. */
+static bool notifies = true;
 
 /* syscall; mov %rax, %rdi; mov $39 (getpid), %eax; syscall. The filter lets the first call pass. */
 static const uint8_t stub[] = {0x0f, 0x05, 0x48, 0x89, 0xc7, 0xb8, 39, 0, 0, 0, 0x0f, 0x05};
@@ -57,10 +70,12 @@ void guest_shared_close(struct guest_shared *shared)
 #define UNLESS_EQUAL_SKIP(value, count) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
 #define ALLOW BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
 #define ALLOW_CALL(number) UNLESS_EQUAL_SKIP(number, 1), ALLOW
+#define TRACE BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
+#define TRACE_CALL(number) UNLESS_EQUAL_SKIP(number, 1), TRACE
 
 static bool install_filter(void)
 {
-    static const struct sock_filter rules[] = {
+    const struct sock_filter rules[] = {
         LOAD(arch),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
@@ -78,17 +93,25 @@ static bool install_filter(void)
         ALLOW_CALL(SYS_brk),
         ALLOW_CALL(SYS_sigaltstack),
         ALLOW_CALL(SYS_arch_prctl),
-        UNLESS_EQUAL_SKIP(SYS_mmap, 3),
+        TRACE_CALL(SYS_getpid), /* The stub's second call. */
+        TRACE_CALL(SYS_execve),
+        TRACE_CALL(SYS_exit_group),
+        TRACE_CALL(SYS_rt_sigaction),
+        TRACE_CALL(SYS_rt_sigprocmask),
+        UNLESS_EQUAL_SKIP(SYS_mmap, 4),
         LOAD(args[3]),
         BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_ANONYMOUS, 0, 1),
         ALLOW,
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+        TRACE,
+        BPF_STMT(BPF_RET | BPF_K, notifies ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_TRACE),
     };
+    const unsigned long listens =
+        SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV;
     const struct sock_fprog filter = {sizeof rules / sizeof *rules, (struct sock_filter *)rules};
     /* SPEC_ALLOW: else some kernels turn on a slow defence against Spectre. */
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-           syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) ==
-               0;
+           syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                   SECCOMP_FILTER_FLAG_SPEC_ALLOW | (notifies ? listens : 0), &filter) >= 0;
 }
 
 static void close_all_but_shared(int shared)
@@ -163,9 +186,19 @@ static bool is_exec(int status)
     return status >> 8 == (SIGTRAP | PTRACE_EVENT_EXEC << 8);
 }
 
+/* The child stands at its execve, which will close its own copy. */
+static int take_listener(pid_t child)
+{
+    const int process = (int)syscall(SYS_pidfd_open, child, 0);
+    const int listener = (int)syscall(SYS_pidfd_getfd, process, LISTENER_FILE, 0);
+    (void)close(process);
+    (void)ioctl(listener, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP);
+    return listener;
+}
+
 /* Fork, and follow the child until it has executed the shell. */
-static enum refusal start_shell(struct guest *guest, int shared, const char *command,
-                                const char *const *environment)
+static enum refusal fork_shell(struct guest *guest, int shared, const char *command,
+                               const char *const *environment)
 {
     const char *const arguments[] = {"/bin/sh", "-c", command, NULL};
     const pid_t supervisor = getpid();
@@ -173,7 +206,7 @@ static enum refusal start_shell(struct guest *guest, int shared, const char *com
     if (child == 0) {
         become_guest(supervisor, shared, (char *const *)arguments, (char *const *)environment);
     }
-    *guest = (struct guest){.id = child, .process = child, .cpu = -1};
+    *guest = (struct guest){.id = child, .process = child, .cpu = -1, .listener = -1};
     for (int status = 0; child > 0;) {
         if (waitpid(child, &status, __WALL) < 0) {
             if (errno == EINTR) {
@@ -187,12 +220,33 @@ static enum refusal start_shell(struct guest *guest, int shared, const char *com
         if (is_exec(status)) {
             return REFUSED_NOTHING;
         }
+        if (notifies && guest->listener < 0 && status >> 16 == PTRACE_EVENT_SECCOMP) {
+            guest->listener = take_listener(child);
+            if (guest->listener < 0) {
+                guest_kill(guest);
+                return REFUSED_FILTER;
+            }
+        }
         (void)ptrace(PTRACE_SETOPTIONS, child, NULL,
                      PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
                          PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK);
         (void)ptrace(PTRACE_CONT, child, NULL, NULL);
     }
     return child < 0 ? REFUSED_FORK : REFUSED_PTRACE;
+}
+
+static enum refusal start_shell(struct guest *guest, int shared, const char *command,
+                                const char *const *environment)
+{
+    const enum refusal refusal = fork_shell(guest, shared, command, environment);
+    if (refusal != REFUSED_NOTHING) {
+        (void)close(guest->listener);
+    }
+    if (refusal != REFUSED_FILTER || !notifies) {
+        return refusal;
+    }
+    notifies = false;
+    return fork_shell(guest, shared, command, environment);
 }
 
 /* Some containers allow ptrace, but not the calls that copy a guest's memory. */
@@ -225,6 +279,7 @@ const char *guest_unavailable(void)
         if (refusal == REFUSED_NOTHING) {
             refusal = reaches_memory(&guest) ? REFUSED_NOTHING : REFUSED_MEMORY;
             guest_kill(&guest);
+            (void)close(guest.listener);
         }
     }
     return reasons[refusal <= REFUSED_PROC ? refusal : REFUSED_PTRACE];
@@ -307,6 +362,7 @@ bool guest_launch(struct guest *guest, const struct guest_shared *shared, const 
     }
     if (!prepare_program(guest, random)) {
         guest_kill(guest);
+        (void)close(guest->listener);
         return false;
     }
     return true;

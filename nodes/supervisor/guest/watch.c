@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@
 static struct {
     unsigned machines;
     timer_t timer;
+    int stops_file;
     cpu_set_t allowed;
     int core;
     uint64_t looked_at;                   /* The tick at which `idle` was read. */
@@ -29,12 +31,13 @@ static void on_tick(int number)
     ticks++;
 }
 
-static void let_ticks(int how)
+static sigset_t mask_signal(int how, int number)
 {
     sigset_t set;
     (void)sigemptyset(&set);
-    (void)sigaddset(&set, TICK_SIGNAL);
+    (void)sigaddset(&set, number);
     (void)sigprocmask(how, &set, NULL);
+    return set;
 }
 
 /* The supervisor and its guests take turns, which is much faster on one core than on two. */
@@ -95,7 +98,11 @@ void guest_watch_open(void)
     bind_to(core < 0 ? 0 : core);
     memset(watch.idle, 0, sizeof watch.idle);
 
-    let_ticks(SIG_BLOCK);
+    const sigset_t children = mask_signal(SIG_BLOCK, SIGCHLD);
+    (void)signal(SIGCHLD, SIG_DFL); /* The kernel does not send it if our parent had it ignored. */
+    watch.stops_file = signalfd(-1, &children, SFD_CLOEXEC | SFD_NONBLOCK);
+
+    (void)mask_signal(SIG_BLOCK, TICK_SIGNAL);
     (void)sigaction(TICK_SIGNAL, &(struct sigaction){.sa_handler = on_tick}, NULL);
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = TICK_SIGNAL};
     (void)timer_create(CLOCK_MONOTONIC, &event, &watch.timer);
@@ -106,6 +113,8 @@ void guest_watch_close(void)
 {
     if (--watch.machines == 0) {
         (void)timer_delete(watch.timer);
+        (void)close(watch.stops_file);
+        (void)mask_signal(SIG_UNBLOCK, SIGCHLD);
         guest_unshare_traps();
         (void)sched_setaffinity(0, sizeof watch.allowed, &watch.allowed);
     }
@@ -118,12 +127,12 @@ void guest_watch_begin(void)
         look_for_idle_core();
     }
     guest_share_traps();
-    let_ticks(SIG_UNBLOCK);
+    (void)mask_signal(SIG_UNBLOCK, TICK_SIGNAL);
 }
 
 void guest_watch_end(void)
 {
-    let_ticks(SIG_BLOCK);
+    (void)mask_signal(SIG_BLOCK, TICK_SIGNAL);
 }
 
 uint64_t guest_ticks(void)
@@ -134,6 +143,11 @@ uint64_t guest_ticks(void)
 int guest_core(void)
 {
     return watch.core;
+}
+
+int guest_stops_file(void)
+{
+    return watch.stops_file;
 }
 
 uint64_t guest_cpu_ns(const struct guest *guest)
