@@ -22,8 +22,9 @@ enum server_news {
     SERVER_BOOTED,       /* `again` tells a restart from the first boot. */
     SERVER_STARTED,      /* It has recovered its data and works. */
     SERVER_START_FAILED, /* It ended before that, after a restart; `text` says how. */
-    SERVER_REQUEST,      /* The adapter is about to get a message with this `body`. */
-    SERVER_MESSAGE,      /* The adapter wrote a message with this `body`, a reply or not. */
+    SERVER_HANGS,   /* It is alone, and has not started for SERVER_PATIENCE_NS after a restart. */
+    SERVER_REQUEST, /* The adapter is about to get a message with this `body`. */
+    SERVER_MESSAGE, /* The adapter wrote a message with this `body`, a reply or not. */
 };
 
 /* What the checks of a product receive in `observed`; borrowed for the call. */

@@ -29,6 +29,9 @@ enum server_setting {
     SERVER_SETTING_COUNT
 };
 
+/* The values of the fact "role"; NULL-terminated. */
+extern const char *const server_roles[];
+
 /* The meaning of the log lines that match a pattern. */
 struct server_rule {
     const char *match; /* A POSIX extended regular expression. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "sim/base/verdict.h"
+#include "sim/host/calls.h"
 #include "sim/world/program.h"
 
 #define LISTEN_NS (30 * SIM_S) /* The server must listen by then, and the adapter must answer. */
@@ -45,9 +46,9 @@ static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
                                         "colons"},
 };
 
-static const char *const roles[] = {"starting", "follower", "candidate", "leader", NULL};
+const char *const server_roles[] = {"starting", "follower", "candidate", "leader", NULL};
 static const struct sim_fact facts[] = {
-    [SERVER_FACT_ROLE] = {"role", roles},
+    [SERVER_FACT_ROLE] = {"role", server_roles},
     [SERVER_FACT_TERM] = {"term", NULL},
     [SERVER_FACT_CONTROLLER] = {"controller", (const char *const[]){"no", "yes", NULL}},
 };
@@ -143,6 +144,8 @@ static void await_start(struct server *server, struct sim_env *env)
     if (sim_boots(env) == 1) {
         server->run_is_short = left_ns < LISTEN_NS;
         sim_timer_set(env, server->timer, server->run_is_short ? left_ns : LISTEN_NS);
+    } else if (!server->started && sim_group_size(env) == 1) { /* It waits for no other node. */
+        sim_timer_set(env, server->timer, SERVER_PATIENCE_NS);
     }
 }
 
@@ -218,6 +221,15 @@ static void check_start(struct server *server, struct sim_env *env)
     } else if (server->adapter != SIM_NOBODY && !server->adapter_is_ready) {
         server_give_up(server, env, "has an adapter that did not answer the message \"init\" %s",
                        when);
+    }
+}
+
+static void check_restart(struct server *server, struct sim_env *env)
+{
+    if (machine_is_syncing(server->machine) || sim_is_starved(env)) {
+        await_start(server, env);
+    } else if (!server->started) {
+        sim_observe(env, SIM_NOBODY, &(struct server_observation){SERVER_HANGS});
     }
 }
 
@@ -298,9 +310,11 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
         machine_signal(server->machine, server->program, TERMINATE);
         machine_run(server->machine);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == server->timer) {
-        check_start(server, env);
-    } else if (machine_event(server->machine, event) && event->kind == SIM_EVENT_RESUME) {
-        await_start(server, env); /* A pause does not count. */
+        (sim_boots(env) == 1 ? check_start : check_restart)(server, env);
+    } else if (machine_event(server->machine, event) &&
+               (event->kind == SIM_EVENT_RESUME ||
+                (event->kind == SIM_EVENT_SYNCED && sim_boots(env) > 1))) {
+        await_start(server, env); /* A pause does not count, nor does a slow disk at a restart. */
     }
     struct machine_notice notice;
     while (!server->over && machine_next(server->machine, &notice)) {

@@ -60,6 +60,7 @@ void server_adapter_line(struct server *server, struct sim_env *env, const char 
 
 /* lost_writes.c and starts_again.c */
 #define SERVER_KEPT_BYTES 64
+#define SERVER_PATIENCE_NS (15 * SIM_S) /* For a restart that no fault hinders. */
 extern const struct sim_figure server_lost_figure;
 void server_kept_observed(void *state, struct sim_checker *checker, uint32_t node,
                           const void *observation);

@@ -2,9 +2,6 @@
 #include "nodes/server/server.h"
 #include "sim/check/checker.h"
 
-/* A server is given this long after everything is healed. */
-#define PATIENCE_NS (15 * SIM_S)
-
 enum key { FIRST_START, STARTING, HEALED_NS }; /* Of the check's map, for each node. */
 
 void server_starts_observed(void *state, struct sim_checker *checker, uint32_t node,
@@ -14,9 +11,9 @@ void server_starts_observed(void *state, struct sim_checker *checker, uint32_t n
     if (o->news == SERVER_BOOTED) {
         sim_checker_put(checker, node, STARTING, o->again);
         sim_checker_put(checker, node, FIRST_START, !o->again);
-        /* A single server waits for no other node. */
-        sim_checker_put(checker, node, HEALED_NS,
-                        sim_checker_nodes(checker) == 1 ? sim_checker_now_ns(checker) : 0);
+        sim_checker_put(checker, node, HEALED_NS, 0);
+    } else if (o->news == SERVER_HANGS) {
+        sim_checker_put(checker, node, HEALED_NS, sim_checker_now_ns(checker) - SERVER_PATIENCE_NS);
     } else if (o->news == SERVER_STARTED && sim_checker_get(checker, node, FIRST_START)) {
         sim_checker_put(checker, node, FIRST_START, false);
     } else if (o->news == SERVER_STARTED && sim_checker_get(checker, node, STARTING)) {
@@ -51,7 +48,8 @@ void server_starts_finish(void *state, struct sim_checker *checker)
         const uint32_t node = sim_checker_node(checker, i);
         const uint64_t healed_ns = sim_checker_get(checker, node, HEALED_NS);
         const uint64_t waited_ns = sim_checker_now_ns(checker) - healed_ns;
-        if (sim_checker_get(checker, node, STARTING) && healed_ns && waited_ns >= PATIENCE_NS) {
+        if (sim_checker_get(checker, node, STARTING) && healed_ns &&
+            waited_ns >= SERVER_PATIENCE_NS) {
             sim_checker_violate(checker, node,
                                 "%s does not start again; it still does not work after %u s",
                                 sim_checker_name(checker, node), (unsigned)(waited_ns / SIM_S));

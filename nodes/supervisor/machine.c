@@ -16,8 +16,7 @@ const char *machine_unavailable(void)
 
 void machine_address(uint32_t node, char address[MACHINE_ADDRESS_BYTES])
 {
-    const uint32_t number = network_address(node);
-    (void)snprintf(address, MACHINE_ADDRESS_BYTES, "10.0.%u.%u", number >> 8 & 0xff, number & 0xff);
+    network_address_text(node, address);
 }
 
 /* ---- Files --------------------------------------------------------------------------------- */
@@ -263,6 +262,16 @@ bool machine_has_timeout(const struct machine *machine, uint32_t program)
     for (uint32_t i = 0; i < machine->thread_count; i++) {
         const struct thread *t = machine->threads[i];
         if (t->process->program == program && t->deadline_ns != SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool machine_is_syncing(const struct machine *machine)
+{
+    for (uint32_t i = 0; i < machine->thread_count; i++) {
+        if (machine->threads[i]->wait == WAIT_SYNC) {
             return true;
         }
     }

@@ -75,6 +75,9 @@ bool machine_is_idle(const struct machine *machine);
 /* Does a thread of the program wait for a timeout? */
 bool machine_has_timeout(const struct machine *machine, uint32_t program);
 
+/* Does a thread wait for the disk? */
+bool machine_is_syncing(const struct machine *machine);
+
 /* The unfinished line of a program's standard output; NULL if there is none. */
 const char *machine_half_line(struct machine *machine, uint32_t program);
 

@@ -42,6 +42,7 @@ if supervises
     'guest/launch.c',
     'guest/watch.c',
     'machine.c',
+    'machine_limits.c',
     'scheduler.c',
   ) + [custom_target('guest_tables', input: vdso, output: 'guest_tables.c',
     command: [find_program('generate.py'), '@OUTPUT@', '@INPUT@', compiler])]

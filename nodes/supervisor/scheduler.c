@@ -2,9 +2,8 @@
  * takes a little. The machine's clock so runs ahead of the node's, by at most one slice. */
 #include "nodes/supervisor/scheduler.h"
 
-#include <inttypes.h>
-
 #include "nodes/supervisor/debugger.h"
+#include "nodes/supervisor/machine_limits.h"
 #include "sim/host/calls.h"
 
 #define SLICE_NS (100 * SIM_US)
@@ -16,8 +15,6 @@
 #define BUSY_CALLS 8192
 #define SWITCH_ONE_IN 8
 #define CLOCK_READS 200 /* Between two calls, before reading the clock counts as one. */
-#define COMPUTING_S_MAX 10
-#define SLOWDOWN_MAX 100 /* Cpu time for each unit of virtual time, in the long term. */
 
 static uint64_t node_ns(const struct machine *m)
 {
@@ -38,67 +35,6 @@ void scheduler_set_clocks(struct machine *m)
     page->wall_gap_ns = gap_ns;
     page->now_ns = page->now_ns > node_ns(m) ? page->now_ns : node_ns(m);
     m->disk->wall_ns = page->now_ns + gap_ns;
-}
-
-/* ---- Limits -------------------------------------------------------------------------------- */
-
-static void check_memory(struct machine *m, uint32_t program)
-{
-    uint64_t size_bytes = 0;
-    m->looked_at_tick = guest_ticks();
-    for (const struct process *process = m->processes; process; process = process->next) {
-        const bool own = process->first && !process->vfork_parent;
-        size_bytes += own ? guest_memory_bytes(&process->first->guest) : 0;
-    }
-    if (size_bytes > m->memory_bytes) {
-        notice_failure(m, program, "uses more than the %" PRIu64 " MiB of the setting \"memory\"",
-                       m->memory_bytes >> 20);
-    }
-}
-
-static void check_files(struct machine *m, uint32_t program)
-{
-    if (m->disk->used_bytes > m->memory_bytes || m->disk->unsynced_bytes > m->memory_bytes) {
-        notice_failure(m, program,
-                       "has written more than the %" PRIu64
-                       " MiB of the setting \"memory\", which also limits its files",
-                       m->memory_bytes >> 20);
-    }
-}
-
-/* The thread has run for a while; `*since_ns` is its process's cpu time at the first look. */
-static void check_computing(struct thread *t, uint64_t *since_ns)
-{
-    const uint64_t cpu_ns = guest_cpu_ns(&t->guest);
-    *since_ns = smaller(*since_ns, cpu_ns);
-    check_memory(t->machine, t->process->program);
-    if (cpu_ns - *since_ns > COMPUTING_S_MAX * SIM_S) {
-        notice_failure(t->machine, t->process->program,
-                       "ran for %d s without waiting or any other system call, in thread %d (%s); "
-                       "no other thread runs during such a loop",
-                       COMPUTING_S_MAX, t->id, t->name);
-    }
-}
-
-/* A loop that reads the clock, or that its runtime preempts, makes a call now and then. It escapes
- * check_computing(), while virtual time almost stops. */
-static void check_slowdown(struct machine *m, uint32_t program)
-{
-    uint64_t cpu_ns = 0;
-    for (const struct process *process = m->processes; process; process = process->next) {
-        cpu_ns += process->first ? guest_cpu_ns(&process->first->guest) : 0;
-    }
-    const uint64_t allowed_ns = SLOWDOWN_MAX * (now_ns(m) - m->pace.now_ns);
-    m->pace.excess_ns += cpu_ns - smaller(cpu_ns, m->pace.cpu_ns);
-    m->pace.excess_ns -= smaller(m->pace.excess_ns, allowed_ns);
-    m->pace.cpu_ns = cpu_ns;
-    m->pace.now_ns = now_ns(m);
-    if (m->pace.excess_ns > COMPUTING_S_MAX * SIM_S) {
-        notice_failure(m, program,
-                       "computed for more than %d s while virtual time almost stopped; it probably "
-                       "has a loop that never waits",
-                       COMPUTING_S_MAX);
-    }
 }
 
 /* ---- One step ------------------------------------------------------------------------------ */
@@ -129,7 +65,6 @@ static int on_fault(struct thread *t, const siginfo_t *fault)
 static void step(struct thread *t)
 {
     struct machine *m = t->machine;
-    uint64_t since_ns = SIM_NEVER;
     int signal = signal_deliver(t);
     bool stopped = true;
     m->shared.page->reads_left = CLOCK_READS;
@@ -151,9 +86,7 @@ static void step(struct thread *t)
         } else if (stop == GUEST_FAULTED) {
             signal = on_fault(t, &fault);
         }
-        if (guest_ticks() != m->looked_at_tick && t->wait == WAIT_NONE) {
-            check_computing(t, &since_ns);
-        }
+        limits_check(t);
     }
 }
 
@@ -244,16 +177,10 @@ static uint64_t run_slice(struct machine *m)
         if (starve(m, t)) {
             continue;
         }
-        const uint32_t program = t->process->program;
         m->last = t;
         step(t);
         debugger_look(m);
-        check_files(m, program);
-        if (guest_ticks() != m->pace.tick) {
-            m->pace.tick = guest_ticks();
-            check_memory(m, program);
-            check_slowdown(m, program);
-        }
+        limits_check(t);
     }
     return m->failed ? SIM_NEVER : now_ns(m);
 }

@@ -78,6 +78,11 @@ bool machine_is_idle(const struct machine *machine)
     return true;
 }
 
+bool machine_is_syncing(const struct machine *machine)
+{
+    return false;
+}
+
 bool machine_has_timeout(const struct machine *machine, uint32_t program)
 {
     return false;

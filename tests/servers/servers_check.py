@@ -128,6 +128,15 @@ def test_a_server_that_hangs_at_a_restart_does_not_start_again():
     assert "still does not work" in result["details"]["starts_again"], result
 
 
+def test_a_pause_or_a_stalled_disk_during_a_restart_is_no_hang():
+    Path("slow.py").write_text("import os, socket, time\nos.fsync(os.open('a', os.O_CREAT))\n"
+                               "time.sleep(1.5)\nlistener = socket.create_server(('', 1))\ntime.sleep(99)\n")
+    for fault in ({"at": "2.6s", "pause": "n"}, {"at": "2.4s", "disk": {"of": "n", "sync": "60s"}}):
+        file = scenario({"command": "/usr/bin/python3 -S {product}/slow.py"}, faults=[*POWER_CUT, fault],
+                        duration="40s", settle="1s", checks=["starts_again"])
+        assert run(file)["verdicts"]["starts_again"] != "violated"
+
+
 def test_terminate_is_no_crash():
     faults = [{"at": "1s", "command": {"of": "leader", "name": "terminate"}}, {"at": "2s", "restart": "n"}]
     verdicts = run(toy(faults=faults))["verdicts"]

@@ -1,6 +1,11 @@
 /* The supervisor, with the small programs of guests/. */
 #include <criterion/criterion.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -137,6 +142,35 @@ Test(supervisor, the_seed_decides_the_order_of_threads)
     cr_expect_str_eq(rig_once(PROBE " race", 1), first);
     cr_expect_str_neq(rig_once(PROBE " race", 2), first);
     free(first);
+}
+
+/* As some containers do. */
+static void forbid(long call)
+{
+    struct sock_filter rules[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)call, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+    cr_assert_eq(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
+    cr_assert_eq(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){4, rules}), 0);
+}
+
+Test(supervisor, a_run_is_the_same_without_seccomp_notifications)
+{
+    const char *const command = PROBE " race; " PROBE " interruptions; " PROBE " chance; date +%N";
+    char *with = strdup(rig_once(command, 1));
+    EXPECT_IN(with, ENDED);
+    forbid(SYS_pidfd_getfd);
+    cr_expect_str_eq(rig_once(command, 1), with);
+    free(with);
+}
+
+Test(supervisor, a_process_sees_only_its_open_descriptors)
+{
+    cr_expect_str_eq(
+        rig_once("ls /proc/self/fd 7</dev/null | grep -c 7; ls /proc/self/fd | grep -c 7", 1),
+        "1\n0\nended: exited with code 1\n");
 }
 
 Test(supervisor, folders_are_listed_by_name)

@@ -113,7 +113,7 @@ void etcd_note_leases(struct etcd_checks *c, uint32_t node, const cJSON *body)
         }
         if (lease->attached && lease->attached <= etcd_number(body, "revision") &&
             !lease->gone_ns) {
-            lease->gone_term = etcd_number(body, "term");
+            lease->gone_term = present ? 0 : etcd_number(body, "term");
             note_read(c, lease, node, present);
         }
     }

@@ -232,7 +232,6 @@ struct machine {
     uint64_t busy_until_ns; /* When its calls so far would be over at a sustainable rate. */
     uint64_t busy_lines;    /* Of output, since it was last idle. */
     uint64_t printed_bytes;
-    uint64_t looked_at_tick;
     struct {
         uint64_t tick;      /* Of the last look at the next two. */
         uint64_t cpu_ns;    /* Real, of all processes. */
@@ -421,6 +420,7 @@ void segments_release(struct machine *m, bool all);
 
 /* network.c */
 uint32_t network_address(uint32_t node); /* In the host's byte order. */
+void network_address_text(uint32_t node, char text[16]);
 void network_receive(struct machine *m, uint32_t from, uint32_t message, const uint8_t *data,
                      size_t size_bytes);
 void network_closed(struct machine *m, uint32_t node);

@@ -26,6 +26,12 @@ uint32_t network_address(uint32_t node)
     return FIRST_ADDRESS + node;
 }
 
+void network_address_text(uint32_t node, char text[16])
+{
+    const uint32_t number = network_address(node);
+    (void)snprintf(text, 16, "10.0.%u.%u", number >> 8 & 0xff, number & 0xff);
+}
+
 uint32_t network_node(const struct machine *m, uint32_t address)
 {
     if (address == INADDR_ANY || address >> 24 == 127) {

@@ -36,10 +36,11 @@ static void place_hosts(struct machine *m)
 {
     struct bytes hosts = {0};
     for (uint32_t node = 0; node < sim_server_count(m->env); node++) {
-        const uint32_t address = network_address(node);
+        char address[16];
         char line[128];
-        const int length = snprintf(line, sizeof line, "10.0.%u.%u %s\n", address >> 8 & 0xff,
-                                    address & 0xff, sim_node_name(m->env, node));
+        network_address_text(node, address);
+        const int length =
+            snprintf(line, sizeof line, "%s %s\n", address, sim_node_name(m->env, node));
         bytes_append(&hosts, line, smaller((size_t)length, sizeof line - 1));
     }
     place_text(m, "/etc/hosts", "127.0.0.1 localhost\n%s", hosts.data ? (char *)hosts.data : "");
@@ -117,7 +118,13 @@ static void place_maps(struct thread *t)
 
 static void place_descriptors(struct thread *t)
 {
-    disk_place(t->machine->disk, "/proc/self/fd", disk_new_inode(t->machine->disk, S_IFDIR | 0500));
+    struct disk *disk = t->machine->disk;
+    struct place place;
+    struct inode *folder =
+        disk_walk(disk, disk->root, "/proc/self/fd", true, &place) == 0 ? place.inode : NULL;
+    while (folder && folder->entry_count > 0) {
+        disk_set_entry(disk, folder, folder->entries[0].name, NULL);
+    }
     for (uint32_t i = 0; i < t->process->descriptor_count; i++) {
         const struct file *file = t->process->descriptors[i].file;
         char path[32];

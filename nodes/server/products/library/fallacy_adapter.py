@@ -76,6 +76,7 @@ _connections: dict[int, Connection] = {}
 _runnable: list[Coroutine[Future, None, None]] = []
 _timers: list[tuple[float, Future]] = []
 _output: list[str] = []
+_encode = json.JSONEncoder(separators=(",", ":")).encode
 
 
 def spawn(task: Coroutine[Any, None, None]) -> None:
@@ -90,7 +91,7 @@ def sleep(seconds: float) -> Future:
 
 def emit(body: Body, to: str = "c0", sender: str = "") -> None:
     """Write a message. One that is not a reply reaches only the checks of the product's extension."""
-    _output.append(json.dumps({"src": sender, "dest": to, "body": body}, separators=(",", ":")) + "\n")
+    _output.append(_encode({"src": sender, "dest": to, "body": body}) + "\n")
 
 
 def options() -> dict[str, str]:
@@ -262,5 +263,5 @@ def serve(handle: Callable[[Body], Awaitable[Body]]) -> None:
                     return
                 *lines, unfinished = (unfinished + data).split(b"\n")
                 for line in lines:
-                    spawn(_reply(json.loads(line), handle))
+                    spawn(_reply(json.loads(line.decode()), handle))
         _run_tasks()

@@ -1,0 +1,60 @@
+#include "nodes/supervisor/machine_limits.h"
+
+#include <inttypes.h>
+
+#define COMPUTING_S_MAX 10
+#define SLOWDOWN_MAX 100 /* Cpu time for each unit of virtual time, in the long term. */
+
+static void check_memory(struct machine *m, uint32_t program)
+{
+    uint64_t size_bytes = 0;
+    for (const struct process *process = m->processes; process; process = process->next) {
+        const bool own = process->first && !process->vfork_parent;
+        size_bytes += own ? guest_memory_bytes(&process->first->guest) : 0;
+    }
+    if (size_bytes > m->memory_bytes) {
+        notice_failure(m, program, "uses more than the %" PRIu64 " MiB of the setting \"memory\"",
+                       m->memory_bytes >> 20);
+    }
+}
+
+static void check_files(struct machine *m, uint32_t program)
+{
+    if (m->disk->used_bytes > m->memory_bytes || m->disk->unsynced_bytes > m->memory_bytes) {
+        notice_failure(m, program,
+                       "has written more than the %" PRIu64
+                       " MiB of the setting \"memory\", which also limits its files",
+                       m->memory_bytes >> 20);
+    }
+}
+
+/* An endless loop makes no call, or only a few: it reads the clock, or its runtime preempts it. */
+static void check_pace(struct machine *m, const struct thread *t)
+{
+    uint64_t cpu_ns = 0;
+    for (const struct process *process = m->processes; process; process = process->next) {
+        cpu_ns += process->first ? guest_cpu_ns(&process->first->guest) : 0;
+    }
+    const uint64_t allowed_ns = SLOWDOWN_MAX * (now_ns(m) - m->pace.now_ns);
+    m->pace.excess_ns += cpu_ns - smaller(cpu_ns, m->pace.cpu_ns);
+    m->pace.excess_ns -= smaller(m->pace.excess_ns, allowed_ns);
+    m->pace.cpu_ns = cpu_ns;
+    m->pace.now_ns = now_ns(m);
+    if (m->pace.excess_ns > COMPUTING_S_MAX * SIM_S) {
+        notice_failure(m, t->process->program,
+                       "ran for %d s without waiting, while virtual time almost stopped; "
+                       "thread %d (%s) is probably in an endless loop",
+                       COMPUTING_S_MAX, t->id, t->name);
+    }
+}
+
+void limits_check(const struct thread *t)
+{
+    struct machine *m = t->machine;
+    check_files(m, t->process->program);
+    if (guest_ticks() != m->pace.tick) {
+        m->pace.tick = guest_ticks();
+        check_memory(m, t->process->program);
+        check_pace(m, t);
+    }
+}

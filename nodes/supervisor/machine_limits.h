@@ -1,0 +1,10 @@
+/* The limits at which a run ends: on a machine's memory and files, and on loops that never wait. */
+#ifndef NODES_SUPERVISOR_MACHINE_LIMITS_H
+#define NODES_SUPERVISOR_MACHINE_LIMITS_H
+
+#include "nodes/supervisor/calls/kernel.h"
+
+/* Fails the machine if it exceeds a limit, and blames `t`, which runs or has just run. */
+void limits_check(const struct thread *t);
+
+#endif
