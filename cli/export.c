@@ -25,6 +25,7 @@ struct request {
     const char *file;
     const char *out;
     struct export_request what;
+    bool use_stored; /* The run cannot be repeated, but the recording holds some of the data. */
 };
 
 static bool read_time(const char *option, const char *text, uint64_t *time_ns)
@@ -148,9 +149,19 @@ static bool write_file(const struct request *request, struct reading *reading)
 
 /* ---- Made again ------------------------------------------------------------------------------ */
 
-/* Repeat the recorded run. NULL, after a message, if that is impossible or gives another run. */
-static const struct sim_world *run_again(const struct recorded *recorded, struct runner *runner,
-                                         const struct sim_sink *sink, uint64_t *wall_ns)
+/* Level history stores some of the events: faults, facts, and what happened to hosts. */
+static bool holds_some(const struct request *request, const struct recorded *recorded)
+{
+    return request->what.format == EXPORT_CSV &&
+           reading_level(recorded->reading) == RECORDING_HISTORY &&
+           (strcmp(request->what.view, "events") == 0 || strcmp(request->what.view, "event") == 0);
+}
+
+/* Repeat the recorded run. NULL, after a message, if that is impossible or gives another run. In
+ * the second case, a recording that holds some of the data sets `use_stored`. */
+static const struct sim_world *run_again(struct request *request, const struct recorded *recorded,
+                                         struct runner *runner, const struct sim_sink *sink,
+                                         uint64_t *wall_ns)
 {
     const struct reading_run *run = recorded->run;
     const char *file = reading_file(recorded->reading);
@@ -167,10 +178,20 @@ static const struct sim_world *run_again(const struct recorded *recorded, struct
     } else if (run->finished ? run->hash != sim_world_hash(world)
                              : strcmp(run->run.version, FALLACY_VERSION) != 0) {
         const bool unsure = recorded_uses_present_files(&recorded->scenario, &run->run);
+        request->use_stored = holds_some(request, recorded);
+        if (request->use_stored) {
+            errors_note("the run of %s cannot be repeated, so these are only the events that level "
+                        "history stores: no messages, timers or disk writes",
+                        file);
+            return NULL;
+        }
         errors_in(file, 0,
-                  "the recording's level lacks this data, and the run cannot be repeated: version "
+                  "%s, and the run cannot be repeated: version "
                   "%s recorded it, and version %s runs it differently%s. To record a new run, get "
                   "the scenario: %s",
+                  request->what.format == EXPORT_PCAP
+                      ? "no recording stores the content of messages"
+                      : "the recording's level lacks this data",
                   run->run.version, FALLACY_VERSION, unsure ? ", or an input file has changed" : "",
                   recorded_export_line(file));
     } else {
@@ -180,8 +201,7 @@ static const struct sim_world *run_again(const struct recorded *recorded, struct
 }
 
 /* Record the run again into `file`, at a level that contains the requested data. */
-static bool record_again(const struct request *request, const struct recorded *recorded,
-                         const char *file)
+static bool record_again(struct request *request, const struct recorded *recorded, const char *file)
 {
     char error[RECORDING_ERROR_MAX];
     const struct scenario *scenario = &recorded->scenario;
@@ -196,7 +216,8 @@ static bool record_again(const struct request *request, const struct recorded *r
         errors_add("%s", recording ? recording_error(recording) : error);
     }
     uint64_t wall_ns;
-    const struct sim_world *world = sink ? run_again(recorded, &runner, sink, &wall_ns) : NULL;
+    const struct sim_world *world =
+        sink ? run_again(request, recorded, &runner, sink, &wall_ns) : NULL;
     bool done = false;
     if (world) {
         (void)!recording_finish_run(recording, world, outcome_met(world), wall_ns);
@@ -212,7 +233,7 @@ static bool record_again(const struct request *request, const struct recorded *r
 }
 
 /* The recording lacks the data, but its run can be repeated. */
-static bool export_again(const struct request *request)
+static bool export_again(struct request *request)
 {
     const char *folder = getenv("TMPDIR");
     char file[512];
@@ -233,6 +254,8 @@ static bool export_again(const struct request *request)
             errors_add("%s", error);
         }
         written = reading && write_file(request, reading);
+    } else if (request->use_stored) {
+        written = write_file(request, recorded.reading);
     }
     reading_close(reading);
     recorded_close(&recorded);
@@ -241,7 +264,7 @@ static bool export_again(const struct request *request)
 }
 
 /* No recording holds the content of messages, so a capture always repeats the run. */
-static bool write_capture(const struct request *request, const struct recorded *recorded)
+static bool write_capture(struct request *request, const struct recorded *recorded)
 {
     struct output output;
     struct runner runner = {0};
@@ -256,7 +279,7 @@ static bool write_capture(const struct request *request, const struct recorded *
                               .to_ns = request->what.to_ns};
     capture.failed = !capture_begin(&capture);
     bool written =
-        (capture.failed || run_again(recorded, &runner, &capture.sink, &wall_ns)) &&
+        (capture.failed || run_again(request, recorded, &runner, &capture.sink, &wall_ns)) &&
         (!capture.failed || errors_no_memory()) &&
         (capture_report(&capture, stderr) ||
          errors_add("a pcap holds Kafka's messages, and the run sent none in that time"));

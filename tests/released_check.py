@@ -112,9 +112,6 @@ def headers_keep_their_declarations_and_layouts(release):
 
 # ---- What a release stored -----------------------------------------------------------------------
 
-# Since 0.5.0 the views name the voters, and give no value before a node's first.
-REWORDED = {("facts", "value"), ("facts", "before"), ("timeline", "what")}
-
 
 @each_release
 def every_row_survives(release):
@@ -124,10 +121,11 @@ def every_row_survives(release):
         ((level,),) = sql(file, "select level from recording")
         for (view,) in sql(file, "select name from sqlite_schema where type in ('table', 'view')"):
             needs = "trace" if view in ("event", "events", "messages") else "history"
-            if (level == "outcome" and view not in of_outcome) or (level, needs) == ("history", "trace"):
+            if level == "outcome" and view not in of_outcome:
                 continue
+            if (level, needs) == ("history", "trace") and (release != FIRST or view == "messages"):
+                continue  # The run is repeated for all its events, or none is stored.
             names = [c for (c,) in sql(file, f"select name from pragma_table_info('{view}')")]
-            names = [c for c in names if release != FIRST or (view, c) not in REWORDED]
             quoted = ", ".join(f"coalesce(cast(\"{c}\" as text), '')" for c in names)
             then = sql(file, f"select {quoted} from {view}")
             rows = [row for row in table(file, view) if view != "name" or row["what"] != "label"]
@@ -137,14 +135,15 @@ def every_row_survives(release):
 
 
 @each_release
-def show_and_export_print_what_the_release_printed(_):
+def show_and_export_print_what_the_release_printed(release):
     for name in Path().glob("*.*.txt"):
         file, topic, _ = name.name.split(".")
         assert run(0, f"show {file}.db {topic}").split() == name.read_text().split(), name
     now = run(0, "export history.db --format edn --out -")
     assert now.replace(", :initial 0", "") == Path("history.edn").read_text().replace(", :initial 0", "")
     run(0, "show failure.db timeline", "VIOLATES vote_up_to_date", "boots", "role leader")
-    run(0, "show stale.db timeline", "VIOLATES linearizable", "fault partition begins", "voters n1 n2 n3")
+    voters = "voters 7 (was 0)" if release == FIRST else "voters n1 n2 n3"
+    run(0, "show stale.db timeline", "VIOLATES linearizable", "fault partition begins", voters)
 
 
 @each_release
@@ -260,6 +259,7 @@ def scenarios_histories_clusters_and_links_load(_):
         run(0, f"compile {file} --out x.plan")
     run((0, 1), "run shrunk.json")
     run(0, "check history.edn --initial 0")
+    run(0, "check history.edn")
     if Path("cluster.json").exists():
         elsewhere = BUILD.run("replay ../kafka.db", Path("catalogue"))
         assert elsewhere.returncode in (0, 1)
@@ -269,6 +269,26 @@ def scenarios_histories_clusters_and_links_load(_):
         link = dict(urllib.parse.parse_qsl(Path("link.txt").read_text().split("#")[1]))
         scenario = BUILD.source / "scenarios" / f"{link['run']}.json"
         run((0, 1), f"run {scenario} --seed {link['seed']} --set {shlex.quote(link['also'])}")
+
+
+@test
+def only_an_export_starts_at_zero_without_saying_so(_):
+    text = Path("history.edn").read_text()
+    small = re.sub(r" 429496(\d{4})\]", r" \1]", text)
+    reordered = re.sub(r"(:index \d+), (.*), (:time \d+)", r"\1, \3, \2", text)
+    only_reads = "".join(text.splitlines(keepends=True)[:2])
+    for other in small, reordered, only_reads:
+        Path("other.edn").write_text(other)
+        run(1, "check other.edn --type register", "try --initial 0")
+    late = only_reads.replace(":index 0", ":index 12").replace(":index 1,", ":index 13,")
+    Path("stale.edn").write_text(text + late.replace(":time ", ":time 9"))
+    assert "--initial" not in run(1, "check stale.edn", "not-linearizable")
+
+
+@test
+def an_export_says_what_it_lacks(_):
+    run(0, "export history.db --format csv --view events --out -", "only the events that level history")
+    run(2, "export trace.db --format pcap --out x", "no recording stores the content of messages")
 
 
 @test

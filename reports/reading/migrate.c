@@ -64,7 +64,12 @@ bool migrate_knows(int64_t format)
 /* Each of these queries of the present schema yields statements for the copy. */
 static const char drop_views[] =
     "select printf('drop view if exists \"%w\"', name) from sqlite_schema where type = 'view'";
-static const char add_views[] = "select sql from sqlite_schema where type = 'view'";
+/* Format 2 keeps the two views whose rows later formats word differently. */
+static const char drop_views_2[] =
+    "select printf('drop view if exists \"%w\"', name) from sqlite_schema where type = 'view' "
+    "and name not in ('facts', 'timeline')";
+static const char add_views[] = "select replace(sql, 'CREATE VIEW', 'create view if not exists') "
+                                "from sqlite_schema where type = 'view'";
 /* A table that the format has, but the file lacks, must not appear to be empty. */
 static const char add_tables[] =
     "select sql from sqlite_schema where type = 'table' and not has_column(name, null) "
@@ -119,8 +124,9 @@ static bool convert(sqlite3 *copy, sqlite3 *present, int64_t format)
          (history && !execute(copy, "alter table operation rename to old_operation")))) {
         return false;
     }
-    if (!follow(copy, present, drop_views) || !follow(copy, present, add_tables) ||
-        !follow(copy, present, add_columns) || !follow(copy, present, add_views)) {
+    if (!follow(copy, present, format == 2 ? drop_views_2 : drop_views) ||
+        !follow(copy, present, add_tables) || !follow(copy, present, add_columns) ||
+        !follow(copy, present, add_views)) {
         return false;
     }
     if (format == 2 && (!execute(copy, outcomes_2) || (history && !execute(copy, history_2)))) {

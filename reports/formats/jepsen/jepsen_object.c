@@ -1,6 +1,7 @@
 /* The text is read twice: jepsen_survey.c has determined the object before. */
 #include "reports/formats/jepsen/jepsen_drain.h"
 #include "reports/formats/jepsen/jepsen_object_internal.h"
+#include "reports/formats/scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -332,7 +333,54 @@ static bool set_initial(struct reader *r, const char *initial)
     return true;
 }
 
-/* The initial value of registers that the first operation gives, as `:initial 0`; NULL if none. */
+/* Is this line `index` of an export of release 0.1.0? That has a fixed layout, writes only values
+ * above 2^32, and never reads nil. */
+static bool is_old_export_line(struct scan s, int64_t index, bool *has_write)
+{
+    int64_t number = 0;
+    if (!scan_word(&s, "{:index ") || !scan_integer(&s, &number) || number != index ||
+        !scan_word(&s, ", :type :")) {
+        return false;
+    }
+    const bool ok = scan_word(&s, "ok");
+    if (!(ok || scan_word(&s, "invoke") || scan_word(&s, "fail") || scan_word(&s, "info")) ||
+        !scan_word(&s, ", :process ") || !scan_integer(&s, &number) || !scan_word(&s, ", :f :")) {
+        return false;
+    }
+    const bool reads = scan_word(&s, "read");
+    if (!(reads || scan_word(&s, "write") || scan_word(&s, "cas")) || !scan_word(&s, ", :value ")) {
+        return false;
+    }
+    *has_write |= !reads;
+    int64_t last = -1; /* Of the numbers in the value; -1: nil. */
+    while (!scan_word(&s, ", :time ")) {
+        if (scan_word(&s, "nil")) {
+            last = -1;
+        } else if (!scan_integer(&s, &last) && !scan_word(&s, "[") && !scan_word(&s, "]") &&
+                   !scan_word(&s, " ")) {
+            return false;
+        }
+    }
+    return (reads ? ok == (last >= 0) : last > (int64_t)UINT32_MAX) && scan_integer(&s, &number) &&
+           scan_word(&s, "}") && s.at == s.end;
+}
+
+static bool is_old_export(const char *bytes, size_t size_bytes)
+{
+    struct scan line;
+    size_t offset = 0;
+    int64_t count = 0;
+    bool has_write = false; /* The layout alone could be anyone's. */
+    while (scan_line(bytes, size_bytes, &offset, &line)) {
+        if (line.at < line.end && !is_old_export_line(line, count++, &has_write)) {
+            return false;
+        }
+    }
+    return has_write;
+}
+
+/* The initial value of registers that the first operation gives, as `:initial 0`; NULL if none.
+ * Release 0.1.0 exported registers that start at 0 without saying so. */
 static const char *find_initial(const char *bytes, size_t size_bytes, char *text, size_t room)
 {
     struct edn edn;
@@ -351,7 +399,7 @@ static const char *find_initial(const char *bytes, size_t size_bytes, char *text
             break;
         }
     }
-    return NULL;
+    return is_old_export(bytes, size_bytes) ? "0" : NULL;
 }
 
 enum sim_status jepsen_object_read(const char *bytes, size_t size_bytes, uint32_t object,
