@@ -471,6 +471,11 @@ struct sim_node_kind {
     /* For `fallacy hunt`: the faults that it survives, and the settings that are legal together, as
      * a JSON object (docs/hunt.md). NULL: cautious defaults. */
     const char *hunting;
+    /* Its SIM_ANSWER_FAILED means "I could not", so the measures count it as no answer. Else it is
+     * the right answer, like that to a compare-and-set that finds another value. */
+    bool fails_when_unable;
+    /* Its disks hold the writes of its own `operations`, so erasing them all loses these. */
+    bool stores_operations;
 };
 
 /* The text of a JSON value. The page never hunts, so its build leaves it out. */

@@ -20,7 +20,8 @@ WORK = tempfile.TemporaryDirectory()
 FOLDER = Path(WORK.name)
 MANUAL = (ROOT / "docs/measures.md").read_text()
 QUERIES = re.findall(r"```sql\n(.*?)```", MANUAL, re.DOTALL)
-OUTAGES, PRODUCER_OUTAGES, AVAILABILITY, STALE_READS, ACKED_LOST, MISSING_VALUES = QUERIES
+OUTAGES, PRODUCER_OUTAGES, AVAILABILITY, PRODUCER_AVAILABILITY, *OTHERS = QUERIES
+STALE_READS, ACKED_LOST, MISSING_VALUES = OTHERS
 KINDS = ["raft", "multi_paxos", "epaxos", "primary_backup", "dynamo", "zookeeper", "chain", "causal"]
 S = 10**9
 WRITES = {"write": 1}
@@ -72,6 +73,16 @@ def kafka(seconds, faults, topic="1:2:3", more=(), **producer):
         *more,
     ]  # fmt: skip
     return {"duration": f"{seconds}s", "nodes": nodes, "faults": faults}
+
+
+def shop(seconds, faults, warehouse=None, **more):
+    nodes = [
+        {"kind": "shop", "name": "shop", "config": {"warehouses": "wh", "payments": "bank"}},
+        {"kind": "warehouse", "name": "wh", "config": warehouse or {}},
+        {"kind": "payments", "name": "bank"},
+    ]
+    clients = [{"target": "shop", "think": "100ms"}]
+    return {"duration": f"{seconds}s", "nodes": nodes, "clients": clients, "faults": faults, **more}
 
 
 def links(latency):
@@ -211,6 +222,8 @@ def test_the_queries_of_the_manual_find_the_same_outages_and_losses_of_producers
         (acked,) = db.execute("select total(count) from produced where what = 'acked'").fetchone()
         assert acked == m["acked"], scenario
         assert m["acked_lost"] in (None, *db.execute(ACKED_LOST).fetchone()), scenario
+        ((_, _, ppm),) = db.execute(PRODUCER_AVAILABILITY)
+        assert m["write_availability_ppm"] in (None, ppm - 1, ppm, ppm + 1), (scenario, ppm)
         seen += len(rows)
         lost += m["acked_lost"] or 0
     assert seen > 0 and lost > 0
@@ -346,6 +359,63 @@ def test_operations_that_still_wait_are_not_successes():
     overloaded = store("primary_backup", 60, clients, count=1, topology=links("50ms"))
     assert measures(overloaded)["write_success_ppm"] < 250000
     assert "never started" in headline(overloaded)
+
+
+def test_a_server_that_cannot_do_an_operation_gives_no_service():
+    scenario = shop(60, [{"at": "2s", "crash": "bank"}])
+    m, db = recorded(scenario)
+    assert m["write_availability_ppm"] < 40000 and m["write_success_ppm"] < 250000
+    assert db.execute(OUTAGES).fetchall() == outages(db)
+    assert abs(db.execute(AVAILABILITY).fetchone()[2] - m["write_availability_ppm"]) <= 2
+    assert re.match(r"No write of shop was acknowledged for 5[78]\.\d+ s, from 2\.", headline(scenario))
+
+
+def test_a_rejection_that_is_the_right_answer_is_service():
+    sold_out = measures(shop(10, [], {"units": 2}))
+    assert sold_out["units_sold"] < sold_out["operations"] / 2
+    mismatches = measures(store("raft", 5, [{"count": 5, "keys": 1, "operations": {"cas": 1}}]))
+    assert mismatches["cas_mismatches"] > 10
+    for m in sold_out, mismatches:
+        assert m["write_availability_ppm"] == m["write_success_ppm"] == 10**6
+
+
+def test_a_dead_partition_costs_its_share_whenever_the_run_ends():
+    for tenths in range(400, 408):
+        scenario = kafka(tenths / 10, [{"at": "5s", "crash": "broker1"}], "1,2,3", throughput=20, keys=1000)
+        m, db = recorded(scenario)
+        assert 650000 < m["write_availability_ppm"] == m["write_success_ppm"] < 750000, tenths
+        assert abs(db.execute(PRODUCER_AVAILABILITY).fetchone()[2] - m["write_availability_ppm"]) <= 1
+        assert "failed or are overdue" in run(scenario).stdout, tenths
+
+
+def test_erasing_a_shop_loses_its_orders():
+    for nodes in "all", "shop":
+        scenario = shop(10, [{"at": "5s", "wipe": nodes, "for": "1s"}])
+        m, db = recorded(scenario)
+        assert m["acked_lost"] == db.execute(ACKED_LOST).fetchone()[0] > 40, nodes
+        assert run({**scenario, "checks": [], "expect": {"no_lost_order": "violated"}}).returncode == 0
+    assert run(shop(10, [{"at": "5s", "crash": "all", "for": "1s"}])).returncode == 0
+
+
+def test_a_limit_on_an_unmeasured_loss_gives_the_reason():
+    for scenario, reason in (
+        (shop(2, []), "no check looked up the acknowledged writes"),
+        (store("raft", 3, [{}], [{"at": "2s", "crash": "n"}]), "on a node that is down"),
+        (kafka(5, [], acks="0"), "no write was acknowledged"),
+    ):
+        assert reason in run({**scenario, "expect": {"acked_lost": 0}}).stdout, reason
+
+
+def test_the_first_sentence_names_a_backlog():
+    young = store("raft", 0.9, [{"operations": WRITES, "rate": "2000/s"}])
+    slow_disk = [{"at": "1s", "disk": {"of": "n", "sync": "50ms"}}]
+    old = store("raft", 10, [{"operations": WRITES, "rate": "100/s"}], slow_disk)
+    for scenario in young, old:
+        m = measures(scenario)
+        waiting, due, overdue = map(int, re.findall(r"\d+", headline(scenario)))
+        assert (waiting, due) == (m["operations_waiting"], m["operations"] + waiting)
+        assert overdue < waiting and (overdue > 0) == (scenario is old)
+    assert headline(store("raft", 5, [{"rate": "20/s"}])).startswith("There was no outage")
 
 
 def test_a_producer_without_metadata_has_an_outage():

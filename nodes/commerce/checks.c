@@ -1,6 +1,7 @@
 /* The invariants of a shop. Two hold at all times. The others are audits: after healing they
  * compare the books of the shops, the warehouses and the provider, order by order. */
 #include "nodes/commerce/shop.h"
+#include "sim/base/text.h"
 #include "sim/check/checker.h"
 #include "sim/client/history.h"
 
@@ -229,6 +230,23 @@ static void audit_money(void *state, struct sim_checker *c)
 static void audit_orders(void *state, struct sim_checker *c)
 {
     audit(c, order_rule);
+    struct books books;
+    if (!*healed(c) || !open_books(c, &books)) {
+        return;
+    }
+    /* The audit cannot see an order that is in no book at all. */
+    uint64_t missing = sim_checker_get(c, BY_FIGURE, 0);
+    for (uint32_t i = 0; i < books.count && books.parties[i] == SHOPS; i++) {
+        const uint64_t *number;
+        for (uint32_t k = 0; (number = store_row_at(books.tables[i], k)); k++) {
+            missing -= missing > 0 && sim_checker_get(c, BY_ORDER, *number) > 0;
+        }
+    }
+    if (missing > 0 && !find_breach(c, &books, order_rule)) {
+        sim_checker_violate(c, SIM_NOBODY,
+                            "after healing, no book has %" PRIu64 " confirmed order%s", missing,
+                            SIM_PLURAL(missing));
+    }
 }
 
 static void audit_reservations(void *state, struct sim_checker *c)
@@ -243,8 +261,8 @@ static void audit_atomicity(void *state, struct sim_checker *c)
 
 static void note_promise(void *state, struct sim_checker *c, const struct sim_history_row *row)
 {
-    if (row->outcome == SIM_OUTCOME_OK && row->result) {
-        add(c, BY_ORDER, row->result, 1);
+    if (row->outcome == SIM_OUTCOME_OK && row->result && add(c, BY_ORDER, row->result, 1) == 1) {
+        add(c, BY_FIGURE, 0, 1);
     }
 }
 

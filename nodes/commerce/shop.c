@@ -208,4 +208,6 @@ const struct sim_node_kind shop_kind = {
     .replies = (const char *const[]){"vote", "done", "charged", "declined", "refunded", NULL},
     .operations = &buy,
     .operation_count = 1,
+    .fails_when_unable = true,
+    .stores_operations = true,
 };

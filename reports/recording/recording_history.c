@@ -85,8 +85,10 @@ static void add_operation(struct history_writer *w, int64_t operation,
     const struct sim_plan_node *asker = &plan->nodes[sim_session_node(o->client)];
     const struct sim_workload *workload = asker->kind ? NULL : &plan->workloads[asker->group];
     const bool told = type->result && !type->list && row->outcome == SIM_OUTCOME_OK;
+    const bool unable = row->outcome == SIM_OUTCOME_FAIL &&
+                        sim_plan_group_kind(plan, row->group)->fails_when_unable;
     recording_row(
-        w->recording, w->add_operation, "iiiiotiooooiiiuwiiuiuo", operation,
+        w->recording, w->add_operation, "iiiiotiooooiiiuwiiuiuoi", operation,
         (int64_t)sim_session_node(o->client), session_of(w, o->client), (int64_t)o->sequence,
         row->cause > 0, (int64_t)row->cause, plan->groups[row->group].name, (int64_t)o->function,
         type->key.name != NULL, (int64_t)o->key, type->value.name && o->function != SIM_TXN,
@@ -96,7 +98,8 @@ static void add_operation(struct history_writer *w, int64_t operation,
         (int64_t)plan->groups[row->group].first_node, ended_ns(row),
         (int64_t)sim_operation_reads(sim_plan_group_kind(plan, row->group), o),
         workload ? workload->timeout_ns : UINT64_MAX, workload != NULL,
-        (int64_t)(workload && sim_workload_mixes(workload, sim_plan_group_kind(plan, row->group))));
+        (int64_t)(workload && sim_workload_mixes(workload, sim_plan_group_kind(plan, row->group))),
+        (int64_t)(row->server != SIM_NOBODY && !unable));
     struct sim_part part;
     for (uint32_t i = 0; type->list && sim_operation_part(o, i, &part); i++) {
         add_part(w, operation, i, &part, row);
@@ -111,7 +114,7 @@ void recording_add_history(struct recording *recording, const struct sim_history
         .add_operation = recording_prepare(
             recording,
             "insert into operation values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
-            "(select kind_id from node where node = ?), ?, ?, ?, ?)"),
+            "(select kind_id from node where node = ?), ?, ?, ?, ?, ?)"),
         .add_part = recording_prepare(recording, "insert into part values (?, ?, ?, ?, ?, ?, ?)"),
         .sessions = calloc(count + 1, sizeof *w.sessions),
     };

@@ -25,10 +25,15 @@ static void note_begun(void *context, uint64_t now_ns, uint32_t node, uint64_t c
              (struct recording_step){"begun", now_ns, node, count, timeout_ns, UINT64_MAX});
 }
 
-static void note_stopped(void *context, uint64_t now_ns, uint32_t node, uint64_t count)
+static void note_stopped(void *context, uint64_t now_ns, uint32_t node, uint64_t count,
+                         uint64_t overdue)
 {
-    add_step(context,
-             (struct recording_step){"stopped", now_ns, node, count, UINT64_MAX, UINT64_MAX});
+    if (overdue > 0) {
+        add_step(context,
+                 (struct recording_step){"overdue", now_ns, node, overdue, UINT64_MAX, UINT64_MAX});
+    }
+    add_step(context, (struct recording_step){"stopped", now_ns, node, count - overdue, UINT64_MAX,
+                                              UINT64_MAX});
 }
 
 /* Records that were sent together and end together share a row, which keeps the table small. */

@@ -182,7 +182,8 @@ create table operation (
     ended_ns integer,            -- Also if the client gave up; NULL: it was waiting at the end.
     reads integer,               -- 1: it cannot change anything.
     timeout_ns integer,          -- Of the client's attempts; NULL for a node's call, like the next.
-    mixed integer                -- 1: the client chooses between reads and writes at random.
+    mixed integer,               -- 1: the client chooses between reads and writes at random.
+    served integer               -- 1: a server answered, and not that it was unable to do it.
 );
 create table outage (
     -- Outages: times in which clients of a group waited for writes, or for reads, and none
@@ -201,8 +202,9 @@ create table produced (
     time_ns integer not null,
     node integer not null,
     what text not null,          -- 'begun'; one of the ends 'acked', 'sent' (acks=0), 'failed' and
-                                 -- 'in doubt'; or 'stopped': the node or the run ended.
-    count integer not null,      -- Of records; with 'stopped' of those that were still open.
+                                 -- 'in doubt'; or, when the node or the run ends, 'overdue' and
+                                 -- then 'stopped' for the other records that were still open.
+    count integer not null,      -- Of records.
     timeout_ns integer,          -- With 'begun': when an answer is late.
     latency_ns integer           -- With an end: of the first record; the others are within 1 us.
 );

@@ -232,6 +232,20 @@ static bool print_late_start(const struct sim_world *world, const struct sim_met
     return false;
 }
 
+/* A few operations wait for a session in a healthy open loop, too. */
+static bool print_backlog(const struct sim_metrics *m, uint64_t overdue, void *stream)
+{
+    const uint64_t due = m->operations + m->operations_waiting;
+    if (overdue == 0 && (m->operations_waiting < 2 || m->operations_waiting * 100 < due)) {
+        return false;
+    }
+    fprintf(stream,
+            BOLD("%" PRIu64 " of %" PRIu64) " operations never started, because all sessions were "
+                                            "busy; %" PRIu64 " of them %s overdue.\n",
+            m->operations_waiting, due, overdue, overdue == 1 ? "is" : "are");
+    return true;
+}
+
 static bool print_unavailable(const struct sim_world *world, const struct sim_metrics *m,
                               void *stream)
 {
@@ -249,13 +263,9 @@ static bool print_unavailable(const struct sim_world *world, const struct sim_me
                 unserved.unanswered, m->operations,
                 unserved.outside_outages == 0 ? ", all before the first answer" : "");
     }
-    if (unserved.unstarted > 0) {
-        fprintf(stream,
-                BOLD("%" PRIu64) " operation%s never started, because all sessions were busy.\n",
-                unserved.unstarted, SIM_PLURAL(unserved.unstarted));
-    }
+    any |= print_backlog(m, unserved.unstarted, stream);
     any |= print_late_start(world, m, unserved.first_answer_ns, stream);
-    return any || unserved.unanswered + unserved.unstarted > 0;
+    return any || unserved.unanswered > 0;
 }
 
 static bool has_clients(const struct sim_plan *plan)

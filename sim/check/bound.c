@@ -4,6 +4,7 @@
 #include "sim/check/ghost.h"
 
 #include <inttypes.h>
+#include <stddef.h>
 #include <stdio.h>
 
 struct sim_bound_check {
@@ -69,6 +70,23 @@ static bool is_near(uint64_t a, uint64_t b)
     return (a > b ? a - b : b - a) < SIM_MS;
 }
 
+static const char *why_unmeasured(const struct sim_world *world, const struct sim_metrics *metrics,
+                                  const struct sim_measure *measure)
+{
+    if (measure->figure) {
+        return "the run had nothing to measure; see `fallacy list checks`";
+    }
+    if (metrics->operations == 0) {
+        return "the run had no operation to measure";
+    }
+    if (sim_metric_infos[measure->metric].offset != offsetof(struct sim_metrics, acked_lost)) {
+        return "the run had nothing that this measure counts";
+    }
+    return metrics->acked == 0   ? "no write was acknowledged"
+           : world->loss_unknown ? "a missing write may be on a node that is down"
+                                 : "no check looked up the acknowledged writes at the end";
+}
+
 static void judge(struct sim_world *world, const struct sim_plan_check *check,
                   struct sim_check_state *state, const struct sim_metrics *metrics)
 {
@@ -83,9 +101,7 @@ static void judge(struct sim_world *world, const struct sim_plan_check *check,
     const uint32_t unit = sim_measure_info(world->plan, &measure).unit;
     const uint64_t value = sim_world_measure(world, metrics, &measure);
     if (value == SIM_UNMEASURED) {
-        state->not_judged = measure.figure
-                                ? "the run had nothing to measure; see `fallacy list checks`"
-                                : "the run had no operation to measure";
+        state->not_judged = why_unmeasured(world, metrics, &measure);
         return;
     }
     if (world->real_clock && (unit == SIM_UNIT_NS || !sim_bound_holds(bound, value))) {

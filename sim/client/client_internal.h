@@ -177,7 +177,7 @@ enum sim_ending {
     SIM_ENDED_OK,
     SIM_ENDED_SENT,       /* Done without an acknowledgement, because none was asked for. */
     SIM_ENDED_REJECTED,   /* A server answered that it did not take place. */
-    SIM_ENDED_UNANSWERED, /* The client gave up. */
+    SIM_ENDED_UNANSWERED, /* The client gave up, or the server did. */
     SIM_ENDED_FORGOTTEN,  /* The client crashed, or the run ended, before it was overdue. */
 };
 

@@ -141,8 +141,9 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
         return;
     }
     const struct sim_history_row *row = &world->history[client->row];
+    const bool rejected = response && !sim_client_kind(world, client)->fails_when_unable;
     const enum sim_ending ending = outcome == SIM_OUTCOME_OK ? SIM_ENDED_OK
-                                   : response                ? SIM_ENDED_REJECTED
+                                   : rejected                ? SIM_ENDED_REJECTED
                                                              : SIM_ENDED_UNANSWERED;
     sim_client_service_ended(world, sim_row_asker(world, row), ending, world->now_ns - row->due_ns,
                              world->now_ns - row->invoke_ns);
@@ -158,7 +159,7 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
         break;
     case SIM_OUTCOME_FAIL:
         world->metrics.operations_failed++;
-        if (response &&
+        if (rejected &&
             (row->operation.function >= SIM_FUNCTION_OWN || is_demanded(world, client))) {
             /* A rejection also shows that the service works: "sold out", or a lock that is held. */
             note_progress(world, row);

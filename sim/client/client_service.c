@@ -300,7 +300,8 @@ void sim_client_service_wiped(struct sim_world *world, uint32_t group)
     bool has_stored = false; /* Else the group may keep its data in another one. */
     for (uint32_t i = 0; i < plan->node_count; i++) {
         const struct sim_env *env = &world->nodes[plan->first_node + i];
-        if (env->up || !env->kind->objects || sim_disk_used_bytes(env->disk) > 0) {
+        const bool stores = env->kind->objects || env->kind->stores_operations;
+        if (env->up || !stores || sim_disk_used_bytes(env->disk) > 0) {
             return;
         }
         has_stored |= env->has_stored;
@@ -315,6 +316,18 @@ uint64_t sim_client_service_erased(const struct sim_world *world, uint32_t group
     return world->waits ? world->waits[group].erased : 0;
 }
 
+static bool is_producer(const struct sim_world *world, const struct sim_wait *wait)
+{
+    return sim_plan_group_kind(world->plan, wait->group)->generates_load;
+}
+
+/* The failures that the outages do not explain. A producer's record can fail long after it was
+ * sent, so the time of its failure tells nothing. */
+static uint64_t missed(const struct sim_world *world, const struct sim_wait *wait, uint32_t kind)
+{
+    return is_producer(world, wait) ? wait->tallies[kind].unanswered : wait->waits[kind].missed;
+}
+
 struct sim_unserved sim_world_unserved(const struct sim_world *world)
 {
     struct sim_unserved unserved = {0};
@@ -323,7 +336,7 @@ struct sim_unserved sim_world_unserved(const struct sim_world *world)
         for (uint32_t kind = WRITES; kind < ANY; kind++) {
             unserved.unanswered += wait->tallies[kind].unanswered;
             unserved.unstarted += wait->tallies[kind].unstarted;
-            unserved.outside_outages += wait->waits[kind].missed;
+            unserved.outside_outages += missed(world, wait, kind);
         }
         raise_to(&unserved.first_answer_ns, wait->waits[ANY].first_answer_ns);
     }
@@ -344,8 +357,10 @@ struct totals {
 };
 
 /* The share of the time without an outage, times the share of the operations in that time that were
- * answered. */
-static uint64_t availability_ppm(const struct sim_wait *wait, uint32_t kind)
+ * answered. Producers go on sending in an outage, so their failures may be in both shares, and the
+ * lower one counts. */
+static uint64_t availability_ppm(const struct sim_world *world, const struct sim_wait *wait,
+                                 uint32_t kind)
 {
     const struct tally *tally = &wait->tallies[kind];
     uint64_t observed_ns = wait->waits[wait->mixed ? ANY : kind].observed_ns;
@@ -354,14 +369,16 @@ static uint64_t availability_ppm(const struct sim_wait *wait, uint32_t kind)
     }
     raise_to(&observed_ns, tally->outage_ns > 0 ? tally->outage_ns : 1);
     const uint64_t time_ppm = sim_muldiv64(SIM_PPM, observed_ns - tally->outage_ns, observed_ns);
-    const uint64_t asked = tally->answered + wait->waits[kind].missed;
-    const uint64_t ppm = sim_muldiv64(time_ppm, tally->answered, asked);
+    const uint64_t asked = tally->answered + missed(world, wait, kind);
+    const uint64_t ppm =
+        is_producer(world, wait) ? time_ppm : sim_muldiv64(time_ppm, tally->answered, asked);
     /* Operations that never started may be the backlog of an outage, which has counted already. */
     const uint64_t started_ppm = sim_muldiv64(SIM_PPM, tally->answered, asked + tally->unstarted);
     return ppm < started_ppm ? ppm : started_ppm;
 }
 
-static void add(struct totals *t, const struct sim_wait *wait, uint32_t kind)
+static void add(const struct sim_world *world, struct totals *t, const struct sim_wait *wait,
+                uint32_t kind)
 {
     const struct tally *tally = &wait->tallies[kind];
     if (tally->latency) {
@@ -374,7 +391,7 @@ static void add(struct totals *t, const struct sim_wait *wait, uint32_t kind)
         tally->unanswered + tally->outages == 0) {
         return;
     }
-    const uint64_t available_ppm = availability_ppm(wait, kind);
+    const uint64_t available_ppm = availability_ppm(world, wait, kind);
     if (!t->observed || available_ppm < t->availability_ppm) {
         t->availability_ppm = available_ppm;
     }
@@ -432,8 +449,8 @@ void sim_client_service_measure(const struct sim_world *world, struct sim_place 
     for (size_t i = 0; i < world->wait_count; i++) {
         const struct sim_wait *wait = &world->waits[i];
         if (counts_for(world, wait, place)) {
-            add(&writes, wait, WRITES);
-            add(&reads, wait, READS);
+            add(world, &writes, wait, WRITES);
+            add(world, &reads, wait, READS);
         }
     }
     *service = (struct sim_service){MEASURES_OF(write, &writes), MEASURES_OF(read, &reads),

@@ -76,14 +76,16 @@ void sim_load_forget(struct sim_env *env)
 {
     struct sim_load *load = &env->load;
     const struct sim_load_sink *sink = sim_load_sink_of(env->world);
-    if (sink && sink->stopped && load->timeout_ns > 0) {
-        sink->stopped(sink->context, env->world->now_ns, env->id, load->open);
-    }
     if (load->open > 0) {
         advance_period(env);
     }
+    const uint64_t recent = load->recent[0] + load->recent[1];
+    if (sink && sink->stopped && load->timeout_ns > 0) {
+        sink->stopped(sink->context, env->world->now_ns, env->id, load->open,
+                      load->open > recent ? load->open - recent : 0);
+    }
     for (; load->open > 0; load->open--) {
-        const bool overdue = load->open > load->recent[0] + load->recent[1];
+        const bool overdue = load->open > recent;
         env->world->metrics.operations_info++;
         sim_client_service_ended(env->world, asker_of(env),
                                  overdue ? SIM_ENDED_UNANSWERED : SIM_ENDED_FORGOTTEN, 0, 0);

@@ -20,7 +20,8 @@ struct sim_load_sink {
     void (*ended)(void *context, uint64_t now_ns, uint32_t node, enum sim_load_outcome outcome,
                   uint64_t latency_ns, uint32_t attempts);
     /* The node has stopped, or the run has ended, with `count` writes open. */
-    void (*stopped)(void *context, uint64_t now_ns, uint32_t node, uint64_t count);
+    void (*stopped)(void *context, uint64_t now_ns, uint32_t node, uint64_t count,
+                    uint64_t overdue);
     /* sim_checker_mark_lost(), of any client. */
     void (*lost)(void *context, uint32_t node, uint64_t acked_ns, uint32_t count);
     /* sim_checker_mark_operation() */

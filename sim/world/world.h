@@ -147,7 +147,7 @@ const struct sim_outage *sim_world_outages(const struct sim_world *world, size_t
 /* What clients did not get, by the end of the run. */
 struct sim_unserved {
     uint64_t unanswered;      /* Operations that were given up, or overdue at the end. */
-    uint64_t outside_outages; /* Those of them that belong to no outage and to no start-up. */
+    uint64_t outside_outages; /* Those of them that no outage and no start-up explains. */
     uint64_t unstarted;       /* Overdue operations of open loops that no session began. */
     uint64_t first_answer_ns; /* When the last group gave its first answer. */
 };
