@@ -169,8 +169,9 @@ void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before); /* D
  * in the order of the calls. After a failed sync the writes that it covered may or may not be
  * durable. */
 void sim_disk_sync(struct sim_env *env, uint64_t token);
-/* Only while booting: sync at once what a killed process left in the cache. A node that recovers
- * without this takes those records for durable. False if the sync fails. */
+/* Only while booting: sync at once what a killed process left in the cache, and then drop the
+ * cache, which still shows what a failed sync has lost. A node that recovers without this takes
+ * those records for durable. False if the sync fails. */
 SIM_NODISCARD bool sim_disk_sync_at_boot(struct sim_env *env);
 uint64_t sim_disk_begin(const struct sim_env *env, uint32_t file); /* First position. */
 uint64_t sim_disk_end(const struct sim_env *env, uint32_t file);   /* One past the last. */

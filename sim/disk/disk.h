@@ -94,6 +94,9 @@ bool sim_disk_is_done(const struct sim_disk *disk, uint64_t now_ns);
 enum sim_status sim_disk_finish_sync(struct sim_disk *disk, uint64_t *token, uint32_t *records);
 
 bool sim_disk_is_dirty(const struct sim_disk *disk); /* Has it unsynced changes? */
+/* The cached image becomes the durable one, without what failed syncs left in it. The disk must
+ * have no unsynced changes. */
+void sim_disk_drop_cache(struct sim_disk *disk);
 
 /* Power is cut: unsynced changes are lost, survive or are torn as the knobs say; syncs in progress
  * never finish (the owner must ignore their times). Returns the number of changes lost, the torn

@@ -97,13 +97,19 @@ static void reread(struct sim_disk *disk, struct disk_file *file)
     }
 }
 
-uint32_t sim_disk_crash(struct sim_disk *disk)
+void sim_disk_drop_cache(struct sim_disk *disk)
 {
-    const uint32_t lost = lose_changes(disk);
+    assert(disk->changes.count == 0);
     disk->used_bytes = 0;
     for (uint32_t i = 0; i < disk->file_count; i++) {
         reread(disk, &disk->files[i]);
     }
+}
+
+uint32_t sim_disk_crash(struct sim_disk *disk)
+{
+    const uint32_t lost = lose_changes(disk);
+    sim_disk_drop_cache(disk);
     disk_list_drop_front(&disk->syncs, disk->syncs.count);
     disk->busy_until_ns = 0;
     disk->uncovered_bytes = 0;

@@ -314,11 +314,14 @@ bool sim_disk_sync_at_boot(struct sim_env *env)
     uint64_t token;
     uint32_t records;
     assert(env->syncs_pending == 0);
-    if (!sim_disk_is_dirty(env->disk)) {
-        return true;
+    enum sim_status status = SIM_OK;
+    if (sim_disk_is_dirty(env->disk)) {
+        status = sim_disk_begin_sync(env->disk, env->world->now_ns, 0, &done_ns);
+        status = status == SIM_OK ? sim_disk_finish_sync(env->disk, &token, &records) : status;
     }
-    enum sim_status status = sim_disk_begin_sync(env->disk, env->world->now_ns, 0, &done_ns);
-    status = status == SIM_OK ? sim_disk_finish_sync(env->disk, &token, &records) : status;
+    if (!sim_disk_is_dirty(env->disk)) {
+        sim_disk_drop_cache(env->disk);
+    }
     env->world->out_of_memory |= status == SIM_ENOMEM;
     return status == SIM_OK;
 }

@@ -27,6 +27,7 @@
 #include "nodes/raft/state/apply.h"
 #include "nodes/raft/state/log.h"
 #include "nodes/raft/state/message.h"
+#include "nodes/raft/state/starvation.h"
 
 #define WIDE_WINDOW (UINT64_C(1) << 32) /* No limit besides `pipeline_window`. */
 #define NARROW_WINDOW 8                 /* Entries. */
@@ -163,6 +164,7 @@ void raft_welcome(struct raft *r, struct sim_env *env)
     for (uint32_t i = 0; i < r->member_count; i++) {
         if (r->peers[i].fresh) {
             reset_peer(r, i);
+            sim_observe(env, SIM_NOBODY, &(struct raft_transfer){.place = i});
             struct outgoing out;
             out.size_bytes = 0;
             send_append(r, env, i, 0, &out);

@@ -1,5 +1,5 @@
 /* A transfer that is merely slow never violates the check, because it stays with one snapshot. A
- * new term, a silent link and any acknowledgement start the count again. */
+ * new term, a silent link, a new admission and any acknowledgement start the count again. */
 #include "nodes/raft/state/starvation.h"
 
 #include "sim/check/checker.h"
@@ -18,6 +18,7 @@ static void observed(void *state, struct sim_checker *checker, uint32_t node,
     const uint64_t now_ns = sim_checker_now_ns(checker);
     uint64_t abandoned = 0;
     if (t->snapshot <= t->match) {
+        sim_checker_put(checker, link, TERM, 0);
         return;
     }
     if (sim_checker_get(checker, link, TERM) == t->term &&

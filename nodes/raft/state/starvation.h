@@ -4,7 +4,8 @@
 
 #include "sim/node.h"
 
-/* What a leader reports with sim_observe() when a follower answers a chunk of a snapshot. */
+/* What a leader reports with sim_observe() when a follower answers a chunk of a snapshot. When it
+ * adds a member, it reports only the place. */
 struct raft_transfer {
     uint32_t place; /* Of the follower. */
     uint64_t term;

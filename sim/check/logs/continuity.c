@@ -258,9 +258,9 @@ void sim_check_disk_found(struct sim_checks *checks, uint32_t node)
     list_unreadable(checks, node, &ghost->rotten, &ghost->unreadable);
     ghost->suspect = 0;
     ghost->gap = false;
+    ghost->past_hole = 0; /* A sync at boot completes the writes of the killed process. */
     sim_check_disk(checks, node);
     if (sim_check_watched(checks, SIM_CHECK_LOG_CONTINUITY)) {
-        ghost->past_hole = 0;
         find_hole(checks, node, 0);
     }
 }
