@@ -27,6 +27,8 @@ cli_sources = files(
   'export.c',
   'help.c',
   'hunt/draw.c',
+  'hunt/draw_faults.c',
+  'hunt/draw_values.c',
   'hunt/hunt_command.c',
   'hunt/hunt_report.c',
   'hunt/lasting.c',

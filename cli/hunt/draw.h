@@ -14,7 +14,9 @@ struct hunt_system {
     cJSON *tree;            /* What the user has stated, and the names of the groups. */
     cJSON *families;        /* The faults that a kind can declare by name. */
     cJSON *declared[HUNT_GROUPS_MAX];
-    uint32_t asked; /* The group that gets drawn clients; SIM_NOBODY: none. */
+    cJSON *fixed[HUNT_GROUPS_MAX]; /* Its keys are the settings that are stated in any way. */
+    uint32_t asked;                /* The group that gets drawn clients; SIM_NOBODY: none. */
+    bool stays_safe; /* The scenario asks for checks that an unsafe variant might violate. */
 };
 
 /* False after a message. Release the system in either case. */

@@ -14,6 +14,7 @@
 #define PROGRAM_RUN_COST 500000 /* Of a run with real programs. */
 #define HITS_ENOUGH 10          /* To compare two scenarios. */
 #define HITS_FINAL 40
+#define PRICE_ENOUGH 40000 /* The whole test then takes about 0.2 s. */
 #define SEEDS_MIN 10
 #define SEEDS_MAX 20000
 #define STALE_CHANGES_MAX 60
@@ -189,12 +190,22 @@ static bool repeat(cJSON *fault)
     return true;
 }
 
-/* One random change; false if it does not apply. */
-static bool change(struct climb *c, cJSON *tree)
+/* Is it a fault that the end of the run does not heal, and does it end by itself before then? */
+static bool ends_in_time(const cJSON *tree, const cJSON *fault)
+{
+    const uint64_t every_ns = tree_time(fault, "every", 0);
+    const cJSON *times = tree_get(fault, "times");
+    const uint64_t repeats = cJSON_IsNumber(times) ? (uint64_t)times->valueint - 1 : 0;
+    return (tree_get(fault, "link") || tree_get(fault, "disk") || tree_get(fault, "leave")) &&
+           tree_get(fault, "for") && (times || every_ns == 0) &&
+           tree_time(fault, "at", 0) + repeats * every_ns + tree_time(fault, "for", 0) <
+               tree_time(tree, "duration", 0);
+}
+
+/* One random change, perhaps of `fault`; false if it does not apply. */
+static bool change_one(struct climb *c, cJSON *tree, cJSON *fault)
 {
     cJSON *rule = tree_get(tree, "swarm");
-    cJSON *fault = tree_pick(&c->rng, tree_get(tree, "faults"));
-    fault = is_relied_on(fault) ? NULL : fault;
     rule = cJSON_IsArray(rule) ? tree_pick(&c->rng, rule) : rule;
     cJSON *action = passing_action(fault);
     switch (sim_rng_u32(&c->rng) % 9) {
@@ -206,7 +217,8 @@ static bool change(struct climb *c, cJSON *tree)
         return scale(c, fault, "for") &&
                tree_time(fault, "every", SIM_NEVER) > tree_time(fault, "for", 0);
     case 3:
-        return scale(c, fault, "at");
+        /* The system may need the time before or after a single fault. */
+        return tree_get(fault, "every") && scale(c, fault, "at");
     case 4:
         return action && change_role(c, action);
     case 5:
@@ -216,12 +228,20 @@ static bool change(struct climb *c, cJSON *tree)
     case 7:
         return scale(c, rule, sim_rng_u32(&c->rng) & 1 ? "every" : "length");
     default:
-        if (!rule || tree_get(rule, "off") == NULL || !cJSON_IsNumber(tree_get(rule, "off"))) {
-            tree_set(rule, "off", cJSON_CreateNumber(0));
-            return rule != NULL;
+        if (!rule || cJSON_IsNumber(tree_get(rule, "off"))) {
+            return false;
         }
-        return false;
+        tree_set(rule, "off", cJSON_CreateNumber(0));
+        return true;
     }
+}
+
+static bool change(struct climb *c, cJSON *tree)
+{
+    cJSON *fault = tree_pick(&c->rng, tree_get(tree, "faults"));
+    const bool must_end = ends_in_time(tree, fault);
+    return change_one(c, tree, is_relied_on(fault) ? NULL : fault) &&
+           (!must_end || ends_in_time(tree, fault));
 }
 
 /* Remove each element of a list that the failure does not need. */
@@ -247,7 +267,8 @@ static void improve(struct climb *c, uint64_t until)
     thin_out(c, "clients", until, cost_max);
     for (uint32_t stale = 0, draws = 0;
          c->spent < until && stale < STALE_CHANGES_MAX && draws < 2000 &&
-         c->of_best.hits * 10 <= c->of_best.runs * 8 && !interrupt_signal;
+         c->of_best.hits * 10 <= c->of_best.runs * 8 && price(&c->of_best) > PRICE_ENOUGH &&
+         !interrupt_signal;
          draws++) {
         cJSON *tree = cJSON_Duplicate(c->best, true);
         if (!change(c, tree)) {
@@ -286,7 +307,7 @@ static cJSON *narrow(const struct lasting *lasting, const cJSON *start)
     } else {
         (void)cJSON_AddItemToArray(checks, cJSON_CreateString(lasting->check));
     }
-    if (!lasting->crash) {
+    if (!tree_lists(checks, "crash_free")) {
         (void)cJSON_AddItemToArray(checks, cJSON_CreateString("crash_free"));
     }
     /* With convergence, all nodes are healed at the end, which other checks may need. */

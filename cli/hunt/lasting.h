@@ -16,7 +16,7 @@ struct lasting {
     const char *origin; /* The file that the scenarios stand for. */
     const char *check;  /* The name of the check that must fail. */
     const char *detail; /* Its message in a failing run. */
-    const char *crash;  /* Of crash_free: the reason, which must stay the same. Else NULL. */
+    const char *crash;  /* Of a crash: the reason, which must stay the same. Else NULL. */
     uint64_t budget;
 
     cJSON *test;   /* The result, for cJSON_Delete(). */

@@ -81,7 +81,8 @@ static void judge(const struct sim_world *world, struct hunt_outcome *o)
             first = state->event;
             o->end = HUNT_FOUND;
             o->check = sim_check_name(plan, c->group, c->check);
-            o->crashed = c->check == SIM_CHECK_CRASH_FREE;
+            o->crashed =
+                c->check == SIM_CHECK_CRASH_FREE || sim_check_is_called(plan, c, "starts_again");
             o->verdict = state->judged ? state->verdict : SIM_VIOLATED;
             o->reason_at = state->reason_at;
             memcpy(o->detail, state->detail, sizeof o->detail);

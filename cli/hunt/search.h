@@ -24,7 +24,7 @@ struct hunt_outcome {
     uint64_t seed;
     uint64_t cpu_ns; /* Of all workers together, until the end of this run. */
     bool answered;   /* The system has served an operation, or it has no clients. */
-    bool crashed;    /* The check is crash_free. */
+    bool crashed;    /* The check is crash_free, or starts_again. */
     uint32_t verdict;
     uint32_t reason_at; /* See struct sim_check_state. */
     struct sim_check_name check;

@@ -20,26 +20,28 @@ static const char cautious_log[] =
     "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\", \"loss\", \"crash\"], "
     "\"checks\": [\"all\"], \"options\": [[{\"count\": 3}, {\"count\": 5}]]}";
 
-/* The --set values that make a scenario of only nodes complete. */
-struct stand_ins {
-    char texts[HUNT_GROUPS_MAX + 4][64];
+/* The user's --set values, and then those that make a scenario of only nodes complete. */
+struct completion {
+    struct option_list all;
+    char texts[2 * HUNT_GROUPS_MAX + 3][SIM_NAME_MAX + 32];
     size_t count;
 };
 
-static void complete(cJSON *tree, struct stand_ins *added)
+static char *next_text(struct completion *c)
+{
+    c->all.items[c->all.count++] = c->texts[c->count];
+    return c->texts[c->count++];
+}
+
+static void complete(cJSON *tree, struct completion *c)
 {
     static const char *const required[][2] = {
         {"title", "Hunt"}, {"why", "Hunt"}, {"duration", "1h"}};
+    const cJSON *nodes = tree_get(tree, "nodes");
     for (size_t i = 0; i < sizeof required / sizeof *required; i++) {
         if (!tree_get(tree, required[i][0])) {
-            sim_append(added->texts[added->count++], sizeof *added->texts, "%s=%s", required[i][0],
-                       required[i][1]);
+            sim_append(next_text(c), sizeof *c->texts, "%s=%s", required[i][0], required[i][1]);
         }
-    }
-    const cJSON *nodes = tree_get(tree, "nodes");
-    if (cJSON_GetArraySize(nodes) == 1 && cJSON_IsObject(nodes->child) &&
-        !tree_get(nodes->child, "count")) {
-        sim_append(added->texts[added->count++], sizeof *added->texts, "nodes[0].count=3");
     }
     for (int i = 0; i < cJSON_GetArraySize(nodes) && i < HUNT_GROUPS_MAX; i++) {
         cJSON *group = cJSON_GetArrayItem(nodes, i);
@@ -47,33 +49,49 @@ static void complete(cJSON *tree, struct stand_ins *added)
         if (kind && !tree_get(group, "name")) {
             const char *name = cJSON_GetArraySize(nodes) == 1 ? "n" : kind;
             tree_set(group, "name", cJSON_CreateString(name));
-            sim_append(added->texts[added->count++], sizeof *added->texts, "nodes[%d].name=%s", i,
-                       name);
+            sim_append(next_text(c), sizeof *c->texts, "nodes[%d].name=%s", i, name);
         }
     }
 }
 
-/* Load twice: the first time shows what is missing, and the second reports errors in place. */
+static void add_counts(const cJSON *nodes, struct completion *c)
+{
+    for (int i = 0; i < cJSON_GetArraySize(nodes) && i < HUNT_GROUPS_MAX; i++) {
+        const cJSON *group = cJSON_GetArrayItem(nodes, i);
+        if (cJSON_IsObject(group) && !tree_get(group, "count")) {
+            sim_append(next_text(c), sizeof *c->texts, "nodes[%d].count=3", i);
+        }
+    }
+}
+
+/* The first load shows what is missing. The second shows whether groups of one node will do, for
+ * those without a count. The last reports errors in place. */
 static bool load_stated(struct hunt_system *system, const char *file,
                         const struct option_list *sets)
 {
-    struct stand_ins added = {.count = 0};
-    struct option_list all = {calloc(sets->count + HUNT_GROUPS_MAX + 4, sizeof(char *)), 0};
-    if (!all.items) {
+    struct completion c = {.count = 0};
+    c.all.items = calloc(sets->count + sizeof c.texts / sizeof *c.texts, sizeof(char *));
+    if (!c.all.items) {
         errors_no_memory();
         return false;
+    }
+    for (; c.all.count < sets->count; c.all.count++) {
+        c.all.items[c.all.count] = sets->items[c.all.count];
     }
     (void)!scenario_load(&system->stated, file, sets->items, sets->count);
     system->tree = cJSON_Duplicate(system->stated.tree, true);
     scenario_release(&system->stated);
     if (cJSON_IsObject(system->tree)) {
-        complete(system->tree, &added);
+        const cJSON *nodes = tree_get(system->tree, "nodes");
+        complete(system->tree, &c);
+        if (cJSON_GetArraySize(nodes) == 1 ||
+            scenario_load(&system->stated, file, c.all.items, c.all.count) != SIM_OK) {
+            add_counts(nodes, &c);
+        }
+        scenario_release(&system->stated);
     }
-    for (size_t i = 0; i < sets->count + added.count; i++) {
-        all.items[all.count++] = i < sets->count ? sets->items[i] : added.texts[i - sets->count];
-    }
-    const bool loads = options_load(&system->stated, file, &all);
-    free((void *)all.items);
+    const bool loads = options_load(&system->stated, file, &c.all);
+    free((void *)c.all.items);
     return loads;
 }
 
@@ -82,7 +100,8 @@ static const char *wrong_word(const cJSON *part, const cJSON *known)
 {
     static const char keys[] =
         " timeout timeout_setting warm_up longest survives checks operations "
-        "settings options count config host link faults setup heals ";
+        "settings options count config host link faults setup heals settle needs clients outages "
+        "safe_checks unsafe ";
     const cJSON *member;
     cJSON_ArrayForEach(member, part)
     {
@@ -125,6 +144,60 @@ static bool load_declaration(struct hunt_system *system, uint32_t group)
                                 kind->name, wrong);
 }
 
+/* Has any group this setting, or a .properties file? */
+static bool is_mentioned(const struct hunt_system *system, const char *name)
+{
+    const cJSON *group;
+    const cJSON *setting;
+    bool found = false;
+    cJSON_ArrayForEach(group, tree_get(system->tree, "nodes"))
+    {
+        cJSON_ArrayForEach(setting, tree_get(group, "config"))
+        {
+            found |= strcmp(setting->string, name) == 0 || strstr(setting->string, ".properties");
+        }
+    }
+    return found;
+}
+
+/* A setting may also come from a .properties file, or from a group that shares its settings. */
+static cJSON *fixed_settings(const struct hunt_system *system, uint32_t group)
+{
+    const struct sim_plan_node *node = sim_group_node(&system->stated.plan, group);
+    cJSON *fixed = cJSON_CreateObject();
+    tree_merge(fixed,
+               tree_get(cJSON_GetArrayItem(tree_get(system->tree, "nodes"), (int)group), "config"));
+    for (uint32_t i = 0; i < node->kind->setting_count; i++) {
+        const struct sim_value standard = sim_setting_standard(node, i);
+        const char *name = node->kind->settings[i].name;
+        if (!tree_get(fixed, name) && is_mentioned(system, name) &&
+            (node->settings[i].low != standard.low || node->settings[i].high != standard.high)) {
+            (void)cJSON_AddArrayToObject(fixed, name); /* It equals no declared value. */
+        }
+    }
+    return fixed;
+}
+
+/* Does `expect` name a check that the part, or a variant in it, promises only in safe runs? */
+static bool expects_safe_check(const cJSON *expect, const cJSON *part)
+{
+    const cJSON *safe = tree_get(part, "safe_checks");
+    const cJSON *item;
+    bool found = false;
+    cJSON_ArrayForEach(item, expect)
+    {
+        const char *dot = strrchr(item->string, '.');
+        found |= tree_lists(safe, "all") || tree_lists(safe, dot ? dot + 1 : item->string);
+    }
+    cJSON_ArrayForEach(item, tree_get(part, "options"))
+    {
+        for (const cJSON *variant = item->child; variant; variant = variant->next) {
+            found |= expects_safe_check(expect, variant);
+        }
+    }
+    return found;
+}
+
 /* The first group that has operations and serves no other group. None if nodes generate the load.
  */
 static uint32_t asked_group(const struct sim_plan *plan)
@@ -164,6 +237,10 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
         if (!load_declaration(system, g)) {
             return false;
         }
+        system->fixed[g] = fixed_settings(system, g);
+        system->stays_safe |=
+            tree_get(system->tree, "checks") ||
+            expects_safe_check(tree_get(system->tree, "expect"), system->declared[g]);
     }
     system->asked = tree_get(system->tree, "clients") ? SIM_NOBODY : asked_group(plan);
     return true;
@@ -176,5 +253,6 @@ void hunt_system_release(struct hunt_system *system)
     cJSON_Delete(system->families);
     for (uint32_t g = 0; g < HUNT_GROUPS_MAX; g++) {
         cJSON_Delete(system->declared[g]);
+        cJSON_Delete(system->fixed[g]);
     }
 }

@@ -73,6 +73,19 @@ void tree_set_seed(cJSON *scenario, uint64_t seed)
              seed <= INT32_MAX ? cJSON_CreateNumber((double)seed) : cJSON_CreateString(digits));
 }
 
+void tree_merge(cJSON *object, const cJSON *other)
+{
+    for (const cJSON *member = cJSON_IsObject(other) ? other->child : NULL; member;
+         member = member->next) {
+        cJSON *present = tree_get(object, member->string);
+        if (!present) {
+            tree_set(object, member->string, cJSON_Duplicate(member, true));
+        } else if (cJSON_IsObject(present)) {
+            tree_merge(present, member);
+        }
+    }
+}
+
 cJSON *tree_pick(struct sim_rng *rng, const cJSON *array)
 {
     const int count = cJSON_GetArraySize(array);

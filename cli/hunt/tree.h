@@ -22,6 +22,9 @@ void tree_set(cJSON *object, const char *key, cJSON *value);
 void tree_set_time(cJSON *object, const char *key, uint64_t time_ns);
 void tree_set_seed(cJSON *scenario, uint64_t seed);
 
+/* Give `object` a copy of each part of `other` that it lacks. `other` may be NULL. */
+void tree_merge(cJSON *object, const cJSON *other);
+
 /* A random element of an array; NULL if it has none. */
 cJSON *tree_pick(struct sim_rng *rng, const cJSON *array);
 /* The time with two significant digits, rounded down. */

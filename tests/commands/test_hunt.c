@@ -47,11 +47,51 @@ Test(hunt, raises_no_false_alarm_and_says_what_never_happened)
     cr_expect(!exists("out"));
 }
 
-/* A hunt found this in Raft itself. */
-Test(hunt, raft_syncs_what_a_killed_process_left_in_the_cache)
+/* Hunts found these in Raft itself, and in its checks. */
+Test(hunt, raft_passes_its_own_findings)
 {
     EXPECT_EXIT(0, "sweep tests/raft/killed_before_sync.json --seeds 1..10 --jobs 1",
                 "match_honest");
+    EXPECT_EXIT(0, "sweep tests/raft/killed_after_failed_sync.json --seeds 1..3 --jobs 1");
+    EXPECT_EXIT(0, "run tests/raft/write_error_at_boot.json", "n1 halts");
+    EXPECT_EXIT(0, "run tests/raft/readded_during_snapshot.json");
+}
+
+Test(hunt, finds_the_bug_of_a_process)
+{
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"count\": 1, \"config\": {\"command\": "
+                 "\"/usr/bin/python3 -S nodes/process/example/store.py\"}}], \"duration\": \"3s\", "
+                 "\"checks\": [\"linearizable\"], \"clients\": [{\"think\": \"50ms\"}], "
+                 "\"faults\": [{\"at\": \"1s\", \"crash\": \"n\", \"for\": \"100ms\"}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json --trust " QUICK "--seeds 1..20 --findings 1 --budget 0",
+                "linearizable violated");
+    EXPECT_EXIT(1, "sweep $D/out --trust", "failed ");
+}
+
+Test(hunt, reports_a_process_that_never_starts_or_answers)
+{
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": \"false\"}}]}");
+    EXPECT_EXIT(2, "hunt $D/s.json --trust " QUICK, "without any fault, the system does not run");
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": \"grep x\"}}]}");
+    EXPECT_EXIT(2, "hunt $D/s.json --trust " QUICK, "without any fault, the system");
+}
+
+Test(hunt, keeps_kafka_settings_that_a_file_or_another_group_states)
+{
+    shell("echo replica.lag.time.max.ms=7777 >$D/server.properties");
+    EXPECT_EXIT(1, "hunt tests/bench/hunt_kafka_kraft.json " QUICK "--findings 1 --budget 0 "
+                   "--set 'nodes[1].config[\"server.properties\"]='$D/server.properties "
+                   "--set 'nodes[0].config[\"broker.heartbeat.interval.ms\"]=333' "
+                   "--set 'nodes[1].bugs=[\"M60_dup_despite_idempotence\"]'");
+    shell("! grep -q replica.lag.time $D/out/*.json && "
+          "test $(grep -cF '\"broker.heartbeat.interval.ms' $D/out/*.json) = 1");
+}
+
+Test(hunt, raises_no_false_alarm_in_kafka)
+{
+    EXPECT_EXIT(0, "hunt tests/bench/hunt_kafka_kraft.json " QUICK "--seeds 1..20", "in 20 seeds");
+    EXPECT_EXIT(0, "hunt tests/bench/hunt_kafka_zookeeper.json " QUICK "--seeds 1..20",
+                "in 20 seeds");
 }
 
 Test(hunt, keeps_what_the_scenario_states)

@@ -48,6 +48,21 @@ Test(plugin, the_example_of_the_page_works)
     EXPECT_EXIT(0, "run $D/x.json --plugin $D/mine.so --stop-at 20", "150 sent, 150 delivered");
 }
 
+/* The steps of docs/hunt.md, from a node with a bug to a test that passes after the fix. */
+Test(plugin, a_hunt_leads_to_a_regression_test)
+{
+    shell("sed -n '/^```c$/,/^```$/p' docs/hunt.md | grep -v '^```' >$D/store.c && "
+          "cc -shared -fPIC $D/store.c -o $D/store.so $(" PKG_CONFIG "fallacy) && "
+          "echo '{\"plugins\": [\"./store.so\"], \"nodes\": [{\"kind\": \"store\"}]}' >$D/s.json");
+    EXPECT_EXIT(1, "hunt $D/s.json --trust --jobs 1 --findings 1 --budget 400000 --out $D/found",
+                "linearizable violated");
+    EXPECT_EXIT(1, "sweep $D/found --trust --jobs 1 --set seed=500", "failed ");
+    shell("sed -i '/The bug/d' $D/store.c && "
+          "cc -shared -fPIC $D/store.c -o $D/store.so $(" PKG_CONFIG "fallacy)");
+    EXPECT_EXIT(0, "sweep $D/found --trust --jobs 1", "1 of 1 test passed");
+    EXPECT_EXIT(0, "hunt $D/s.json --trust --jobs 1 --seeds 1..100 --out $D/none", "0 findings");
+}
+
 /* nodes/libraft, copied out of the tree and built as a plug-in, behaves exactly as the built-in
  * kind. */
 Test(plugin, libraft_from_outside_runs_as_built_in)

@@ -255,5 +255,5 @@ const struct sim_node_kind kafka_producer_kind = {
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
     .replies = KAFKA_REPLIES(NULL),
     .hunting =
-#include "nodes/kafka/apps/hunt.def"
+#include "nodes/kafka/apps/load_hunt.def"
 };

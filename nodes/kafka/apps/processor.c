@@ -174,5 +174,5 @@ const struct sim_node_kind kafka_processor_kind = {
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
     .replies = KAFKA_REPLIES(NULL),
     .hunting =
-#include "nodes/kafka/apps/hunt.def"
+#include "nodes/kafka/apps/processor_hunt.def"
 };

@@ -235,5 +235,5 @@ const struct sim_node_kind kafka_consumer_kind = {
     .protocols = (const struct sim_protocol *const[]){&kafka_protocol, NULL},
     .replies = KAFKA_REPLIES(NULL),
     .hunting =
-#include "nodes/kafka/apps/hunt.def"
+#include "nodes/kafka/apps/reader_hunt.def"
 };
