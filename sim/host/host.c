@@ -258,13 +258,13 @@ static void forget_volatile(struct sim_world *world, struct sim_env *env)
                               sizeof(struct sim_command));
         }
     }
+    if (SIM_UNLIKELY(env->kind->stopped)) {
+        env->kind->stopped(env->state);
+    }
     while (env->blocks) {
         struct sim_block *block = env->blocks;
         env->blocks = block->next;
         sim_arena_release(world->arena, block, sizeof *block + block->size_bytes);
-    }
-    if (SIM_UNLIKELY(env->kind->stopped)) {
-        env->kind->stopped(env->state);
     }
     sim_calls_forget(world, env);
     sim_load_forget(env);

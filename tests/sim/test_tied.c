@@ -36,6 +36,8 @@ static void load(const char *nodes, const char *faults)
 {
     char text[2000];
     (void)snprintf(text, sizeof text, HEAD "%s, \"faults\": [%s]}", nodes, faults);
+    runner_release(&runner);
+    scenario_release(&scenario);
     must_parse(&scenario, text);
 }
 
