@@ -53,6 +53,7 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "sweep tests/raft/killed_before_sync.json --seeds 1..10 --jobs 1",
                 "match_honest");
     EXPECT_EXIT(0, "sweep tests/raft/killed_after_failed_sync.json --seeds 1..3 --jobs 1");
+    EXPECT_EXIT(0, "sweep tests/raft/torn_during_repair.json --seeds 1..40 --jobs 1");
     EXPECT_EXIT(0, "run tests/raft/write_error_at_boot.json", "n1 halts");
     EXPECT_EXIT(0, "run tests/raft/readded_during_snapshot.json");
 }

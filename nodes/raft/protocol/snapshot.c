@@ -45,13 +45,14 @@ static void describe(struct raft_snapshot *s, const uint8_t *record)
     s->config = sim_get64(record + 16);
 }
 
-/* Write both copies, the visible one last. False if the node has halted. */
+/* Write both copies, the visible one last, unless it is `damaged`: a crash must not tear the only
+ * whole one. False if the node has halted. */
 static bool write_record(struct raft *r, struct sim_env *env, const uint8_t *record,
-                         uint32_t size_bytes)
+                         uint32_t size_bytes, bool damaged)
 {
     const struct sim_label label = {sim_get64(record), sim_get64(record + 8)};
     /* A file begins at its first write: that one must go to position 0. */
-    const bool first = sim_disk_end(env, RAFT_FILE_SNAPSHOT) == 0;
+    const bool first = damaged || sim_disk_end(env, RAFT_FILE_SNAPSHOT) == 0;
     raft_hard_save(r, env);
     for (uint64_t i = 0; i < 2; i++) {
         const uint64_t position = first ? i : 1 - i;
@@ -78,7 +79,7 @@ static void write_index(struct raft *r, struct sim_env *env, const uint8_t *reco
         memcpy(mixed, before, size_bytes);
         memcpy(mixed, record, HEADER_BYTES);
         raft_record_seal(mixed, size_bytes, SNAPSHOT_SALT);
-        (void)write_record(r, env, mixed, size_bytes); /* A failure halts the node. */
+        (void)write_record(r, env, mixed, size_bytes, false); /* A failure halts the node. */
         sim_release(env, mixed);
     }
 }
@@ -155,7 +156,7 @@ void raft_snapshot_take(struct raft *r, struct sim_env *env)
     if (raft_has_bug(r, RAFT_R41)) {
         write_index(r, env, record);
     }
-    if (write_record(r, env, record, (uint32_t)size_bytes)) {
+    if (write_record(r, env, record, (uint32_t)size_bytes, false)) {
         describe(s, record);
         s->written = r->applied;
         s->written_here = true;
@@ -221,7 +222,8 @@ bool raft_snapshot_recover(struct raft *r, struct sim_env *env)
     }
     memcpy(copy, record, size_bytes);
     /* Write both copies again, since a crash may have left them different. */
-    const bool sound = restore(r, env, copy, size_bytes) && write_record(r, env, copy, size_bytes);
+    const bool sound = restore(r, env, copy, size_bytes) &&
+                       write_record(r, env, copy, size_bytes, states[0] != RAFT_RECORD_GOOD);
     sim_release(env, copy);
     return sound;
 }
@@ -238,7 +240,7 @@ bool raft_snapshot_accept(struct raft *r, struct sim_env *env)
     struct raft_snapshot *s = &r->snapshot;
     if (check_record(s->bytes, s->size_bytes) != RAFT_RECORD_GOOD ||
         sim_get64(s->bytes) != s->incoming || sim_get64(s->bytes + 8) != s->incoming_term ||
-        !write_record(r, env, s->bytes, s->size_bytes)) {
+        !write_record(r, env, s->bytes, s->size_bytes, false)) {
         return false;
     }
     s->written = s->incoming;

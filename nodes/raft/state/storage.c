@@ -80,8 +80,14 @@ void raft_hard_write(struct raft *r, struct sim_env *env)
     sim_put64(record + 8, label.b);
     sim_put64(record + 16, promise_ns);
     raft_record_seal(record, HARD_BYTES, HARD_SALT);
-    /* A file begins at its first write: that one must go to position 0. */
-    const bool first = sim_disk_end(env, RAFT_FILE_HARD) == 0;
+    /* A file begins at its first write: that one must go to position 0. So must a repair of that
+     * copy, or a second crash could tear the only whole one. */
+    uint32_t found_bytes = 0;
+    const uint8_t *found = sim_disk_end(env, RAFT_FILE_HARD) > 0
+                               ? sim_disk_read(env, RAFT_FILE_HARD, 0, &found_bytes)
+                               : NULL;
+    const bool first =
+        raft_record_check(found, found_bytes, HARD_BYTES, HARD_SALT) != RAFT_RECORD_GOOD;
     for (uint64_t i = 0; i < 2; i++) {
         const uint64_t position = first ? i : 1 - i;
         if (sim_disk_write(env, RAFT_FILE_HARD, position, record, HARD_BYTES, label) != SIM_OK) {
