@@ -89,7 +89,7 @@ const struct command commands[] = {
             "and a few common ones); repeatable"},
         JOBS, SET, {"out", "FILE.db", "record the measures of every seed and combination"},
         {"csv", NULL, "print CSV instead of a table"}, CODE, JSON),
-     LINES("A lab needs --vary, or a scenario with \"matrix\" or \"systems\". Each combination of "
+     LINES("A lab needs --vary or --measure, or a scenario with \"matrix\" or \"systems\". Each combination of "
             "values is called a cell. --vary system=A,B selects some of the systems.",
         "A scenario's \"report\" can ask for the consistency ladder or for PACELC classes; "
             "--measure overrides it.",

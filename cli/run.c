@@ -15,6 +15,7 @@
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/runner.h"
+#include "sim/plan/configuration.h"
 
 struct run_request {
     const char *file;
@@ -105,6 +106,39 @@ static void print_limit(const struct sim_world *world)
     printf("Incomplete: %s\n", text);
 }
 
+/* Do seeds decide when a fault begins, or which phase of a product's timers it meets? */
+static bool has_races(const struct sim_plan *plan)
+{
+    bool phases = false;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_node_kind *kind = sim_plan_group_kind(plan, g);
+        phases = phases || (kind && kind->configuration && kind->configuration->races);
+    }
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        if (plan->faults[i].spread_ns > 0 || (phases && plan->faults[i].kind != SIM_FAULT_JOIN)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A lab for the measures of the scenario's answer; without any, a sweep for the verdicts. */
+static void print_spread_command(const struct run_request *request, const struct scenario *scenario)
+{
+    enum { MEASURES_MAX = 8 };
+    char names[MEASURES_MAX][sizeof(struct sim_measure_name)];
+    const char *words[4 + 2 * MEASURES_MAX + 1] = {"sweep", request->file, "--seeds", "1..20"};
+    const char *open = scenario->answer ? strchr(scenario->answer, '{') : NULL;
+    for (size_t i = 0; open && i < MEASURES_MAX; open = strchr(open + 1, '{'), i++) {
+        (void)snprintf(names[i], sizeof names[i], "%.*s", (int)strcspn(open + 1, "}"), open + 1);
+        words[0] = "lab";
+        words[4 + 2 * i] = "--measure";
+        words[5 + 2 * i] = names[i];
+    }
+    printf("Other seeds can give another result. To see the spread:\n  %s\n",
+           shell_line(words, request->sets.items, request->sets.count));
+}
+
 static void print_result(const struct run_request *request, const struct scenario *scenario,
                          const struct story *story, const struct run_result *result)
 {
@@ -127,6 +161,9 @@ static void print_result(const struct run_request *request, const struct scenari
                COLOUR_OFF);
     }
     print_limit(world);
+    if (!result->stopped && has_races(&scenario->plan)) {
+        print_spread_command(request, scenario);
+    }
     if (result->differs) {
         printf("NOT deterministic: two runs with this seed differ. To find the first difference, "
                "run with --out FILE.db --level trace, then: fallacy replay FILE.db\n");

@@ -420,7 +420,7 @@ def test_the_first_sentence_names_a_backlog():
 
 def test_a_producer_without_metadata_has_an_outage():
     m = measures(kafka(40, [{"at": "0s", "crash": "broker", "for": "25s"}]))
-    assert 25 * S < m["write_outage_max_ns"] < 28 * S and m["write_availability_ppm"] < 375000
+    assert 27 * S < m["write_outage_max_ns"] < 30 * S and m["write_availability_ppm"] < 375000
     assert measures(kafka(20, [{"at": "0s", "crash": "broker"}]))["write_availability_ppm"] == 0
     assert measures(kafka(20, []))["write_outages"] == 0
 

@@ -226,6 +226,8 @@ if not get_option('core_only')
   test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
   test('measures', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
+  test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
+    protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
   test('golden_text', find_program('python3'), args: [files('golden_text.py'), fallacy_exe],
     protocol: 'tap', suite: ['short', 'plain'], env: tests_env)
 endif

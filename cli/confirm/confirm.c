@@ -113,6 +113,7 @@ static void stretch(struct sim_plan *plan, uint32_t factor)
 {
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         multiply(&plan->faults[i].at_ns, factor);
+        multiply(&plan->faults[i].spread_ns, factor);
         multiply(&plan->faults[i].for_ns, factor);
         multiply(&plan->faults[i].every_ns, factor);
     }

@@ -165,12 +165,13 @@ static bool choose_axes(const struct lab_words *words, const struct scenario *sc
             return false;
         }
     }
-    if (*count == 0) {
-        errors_add("%s has no \"matrix\" and no \"systems\"; name a setting to vary, for example: "
-                   "--vary nodes[0].config.pre_vote=true,false",
-                   words->file);
+    if (*count == 0 && words->measures.count == 0) {
+        return errors_add("%s has no \"matrix\" and no \"systems\"; name a --measure, or a setting "
+                          "to vary, for example: "
+                          "--vary nodes[0].config.pre_vote=true,false",
+                          words->file);
     }
-    return *count > 0;
+    return true;
 }
 
 /* The requested measures; else those with bounds in the scenario, and the usual ones. */

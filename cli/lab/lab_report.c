@@ -147,7 +147,7 @@ static void print_unmet(const struct lab *lab, void *stream)
         if (!c->unmet && !c->findings) {
             continue;
         }
-        fputs("\nWith", stream);
+        fputs(lab->axis_count > 0 ? "\nWith" : "\nFindings", stream);
         for (uint32_t i = 0; i < lab->axis_count; i++) {
             fprintf(stream, "%s %s=%s", i ? "," : "", table_axis_name(lab, i),
                     lab_value(lab, cell, i));
@@ -201,6 +201,27 @@ static void print_idle_axes(const struct lab *lab, void *stream)
     }
 }
 
+/* A lab without axes is about the spread, and an interval of the median hides rare results. */
+static void print_extremes(const struct lab *lab, void *stream)
+{
+    int64_t *values = lab->axis_count == 0 ? calloc(lab_seed_count(lab), sizeof *values) : NULL;
+    for (uint32_t m = 0; values && m < lab->measure_count; m++) {
+        const size_t count = lab_values(lab, 0, m, 0, values);
+        int64_t min = INT64_MAX, max = 0;
+        for (size_t i = 0; i < count; i++) {
+            min = values[i] < min ? values[i] : min;
+            max = values[i] > max ? values[i] : max;
+        }
+        char low[32], high[32];
+        if (count > 0) {
+            fprintf(stream, "%s%s: min %s, max %s\n", m == 0 ? "\n" : "", lab->measures[m],
+                    sim_measure_text((uint64_t)min, lab->units[m], low),
+                    sim_measure_text((uint64_t)max, lab->units[m], high));
+        }
+    }
+    free(values);
+}
+
 static void measures_text(const struct lab *lab, void *stream)
 {
     fprintf(stream, "medians %s; the column `met` shows %s\n\n",
@@ -209,6 +230,7 @@ static void measures_text(const struct lab *lab, void *stream)
             lab->over_seeds ? "whether the row meets `expect_over_seeds`"
                             : "how many seeds meet the scenario's `expect`");
     print_medians(lab, stream);
+    print_extremes(lab, stream);
     print_unmeasured(lab, stream);
     print_idle_axes(lab, stream);
     print_differences(lab, stream);

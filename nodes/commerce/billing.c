@@ -13,7 +13,7 @@ struct billing {
 };
 
 enum setting { PAYMENTS = KAFKA_PROCESSOR_SETTING_COUNT, KEYS, SETTINGS };
-static const struct sim_setting settings[SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_PROCESSOR_SETTINGS,
     [PAYMENTS] = {.name = "payments",
                   .type = SIM_SETTING_GROUP,
@@ -23,6 +23,9 @@ static const struct sim_setting settings[SETTINGS] = {
     [KEYS] = STORE_FLAG(
         "idempotency_keys", 1,
         "use the order as the idempotency key of a charge; otherwise each attempt has a new key"),
+    [SETTINGS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
+    KAFKA_CONSUMER_MORE_SETTINGS,
 };
 
 static void billing_event(void *state, struct sim_env *env, const struct sim_event *event)
@@ -50,7 +53,7 @@ const struct sim_node_kind billing_kind = {
     .event = billing_event,
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
-    .setting_count = SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &kafka_client_configuration,
     .streams = true,
     .hears_closing = true,

@@ -3,7 +3,7 @@
 
 #include "nodes/kafka/config/review.h"
 
-static const struct sim_setting settings[SHOP_SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS_WITH(KAFKA_OPTIONAL_SERVERS),
     KAFKA_PRODUCER_SETTINGS(SHOP_PRODUCER),
     [SHOP_TOPIC] = KAFKA_NAME_SETTING(
@@ -35,6 +35,8 @@ static const struct sim_setting settings[SHOP_SETTINGS] = {
         STORE_CHOICE("publish", SHOP_OUTBOX, STORE_NAMES("outbox", "after_commit", "before_commit"),
                      "how an order gets to Kafka: outbox saves the message with the order until "
                      "Kafka has it; the other values are dual writes"),
+    [SHOP_SETTINGS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
 };
 
 static const struct sim_tell_info tells[] = {
@@ -193,7 +195,7 @@ const struct sim_node_kind shop_kind = {
     .event = shop_event,
     .timer_names = STORE_NAMES("retry"),
     .settings = settings,
-    .setting_count = SHOP_SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &(const struct sim_configuration){.version = "kafka.version",
                                                        .standard = kafka_standard,
                                                        .review = review},

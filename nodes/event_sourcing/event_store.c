@@ -59,7 +59,7 @@ enum setting {
     SETTINGS
 };
 enum positions { AT_INSERT, AT_COMMIT };
-static const struct sim_setting settings[SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS_WITH(KAFKA_OPTIONAL_SERVERS),
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
@@ -77,6 +77,9 @@ static const struct sim_setting settings[SETTINGS] = {
         STORE_FLAG("deduplicate", 1, "a repeated command gets the answer of its first event"),
     [MONOTONIC_TIME] = STORE_FLAG("monotonic_time", 1,
                                   "an event's time is never before that of the previous event"),
+    [SETTINGS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
+    KAFKA_CONSUMER_MORE_SETTINGS,
 };
 
 const struct sim_protocol es_protocol = {
@@ -371,7 +374,7 @@ const struct sim_node_kind event_store_kind = {
     .objects = SIM_NO_OBJECTS,
     .timer_names = STORE_NAMES("marker"),
     .settings = settings,
-    .setting_count = SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &(const struct sim_configuration){.version = "kafka.version",
                                                        .standard = kafka_standard,
                                                        .review = review},

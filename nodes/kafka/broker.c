@@ -1,7 +1,9 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/checks/checks.h"
+#include "nodes/kafka/common/jvm.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/zk/broker.h"
+#include "sim/process.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -110,6 +112,8 @@ static void message_came(struct kafka_broker *b, struct sim_env *env, const stru
         [KAFKA_LIST_OFFSETS] = kafka_tell_offsets,
         [KAFKA_METADATA] = kafka_tell_metadata,
         [KAFKA_INIT_PRODUCER_ID] = kafka_give_producer_id,
+        [KAFKA_API_VERSIONS] = kafka_greet,
+        [KAFKA_ALLOCATE_PRODUCER_IDS_RESPONSE] = kafka_ids_allocated,
         [KAFKA_FIND_COORDINATOR] = kafka_find_coordinator,
         [KAFKA_JOIN_GROUP] = kafka_coordinate,
         [KAFKA_SYNC_GROUP] = kafka_coordinate,
@@ -161,6 +165,9 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
     case KAFKA_TIMER_OBSERVE:
         kafka_observe_late(b, env);
         break;
+    case KAFKA_TIMER_APPLY:
+        kafka_apply_fetched(b, env);
+        break;
     case KAFKA_TIMER_SHRINK:
         kafka_shrink_isrs(b, env);
         break;
@@ -173,6 +180,9 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
         break;
     case KAFKA_TIMER_WRITEBACK:
         kafka_write_back(b, env);
+        break;
+    case KAFKA_TIMER_FLUSHER:
+        kafka_flush_by_time(b, env);
         break;
     case KAFKA_TIMER_RETENTION:
         kafka_apply_retention(b, env);
@@ -197,6 +207,9 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
         kafka_settle_produces(b, env);
         break;
     default:
+        if (b->fetchers[timer - KAFKA_TIMER_FETCHERS].waiting) {
+            sim_reconnect(env, b->first_node + timer - KAFKA_TIMER_FETCHERS);
+        }
         kafka_fetch_again(b, env, timer - KAFKA_TIMER_FETCHERS);
         break;
     }
@@ -271,14 +284,29 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
                   kafka_phase(env, kafka_ms(env, KAFKA_SET_LAG) / 2));
 }
 
+static void stopped_event(const struct kafka_broker *b, struct sim_env *env,
+                          const struct sim_event *event)
+{
+    if (event->kind == SIM_EVENT_MESSAGE) {
+        sim_close(env, event->from);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == b->timers + KAFKA_TIMER_EXIT) {
+        sim_exit(env);
+    }
+}
+
 static void broker_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct kafka_broker *b = state;
-    if (event->kind == SIM_EVENT_BOOT) {
+    const enum kafka_jvm_phase phase = kafka_jvm_event(&b->runs, env, event);
+    if (phase == KAFKA_JVM_LAUNCHES) {
+        return;
+    }
+    if (phase == KAFKA_JVM_BOOTS) {
         boot(b, env);
     } else if (event->kind == SIM_EVENT_SYNCED) {
         kafka_flushed(b, env, event);
     } else if (b->state == KAFKA_STOPPED) {
+        stopped_event(b, env, event);
         return;
     } else if (b->zk && kafka_zk_event(b, env, event)) {
         /* Handled. */
@@ -287,9 +315,12 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     } else if (event->kind == SIM_EVENT_TIMER) {
         timer_fired(b, env, event->timer - b->timers);
     } else if (event->kind == SIM_EVENT_CLOSED) {
-        kafka_produce_closed(b, event->from);
+        kafka_requests_closed(b, env, event->from, 0);
+        kafka_verification_closed(b, env, event->from);
         kafka_fetch_closed(b, env, event->from);
         kafka_observe_closed(b, env, event->from);
+    } else if (event->kind == SIM_EVENT_RESUME) {
+        kafka_observe_resumed(b, env);
     } else if (event->kind == SIM_EVENT_COMMAND) {
         kafka_command(b, env, event);
     }

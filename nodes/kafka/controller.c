@@ -1,5 +1,6 @@
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/checks/quorum.h"
+#include "nodes/kafka/common/jvm.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/zk/migration.h"
 
@@ -101,9 +102,23 @@ static void settle_answers(struct kafka_controller *c, struct sim_env *env)
 
 /* ---- The active controller ----------------------------------------------------------------- */
 
+/* Else an imbalance schedules the next check for preferred leaders. */
+static bool is_balancing_periodic(const struct kafka_controller *c)
+{
+    return c->in_zookeeper || kafka_has_rule(c->rules, KAFKA_RULE_PERIODIC_BALANCING);
+}
+
+static void balance_later(const struct kafka_controller *c, struct sim_env *env)
+{
+    sim_timer_set(env, c->timers + KAFKA_TIMER_REBALANCE,
+                  (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
+}
+
 static void activate(struct kafka_controller *c, struct sim_env *env)
 {
     c->active = true;
+    c->balances = false;
+    c->published = -1;
     apply_until(c, env, c->quorum.log.end);
     kafka_sessions_begin(c, env);
     kafka_configure_topics(c, env);
@@ -112,8 +127,9 @@ static void activate(struct kafka_controller *c, struct sim_env *env)
     sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
     sim_timer_set(env, c->timers + KAFKA_TIMER_UNCLEAN,
                   kafka_phase(env, kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL)));
-    sim_timer_set(env, c->timers + KAFKA_TIMER_REBALANCE,
-                  (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
+    if (is_balancing_periodic(c)) {
+        balance_later(c, env);
+    }
 }
 
 /* Discard the image, because it contains changes that may never be committed. */
@@ -127,17 +143,23 @@ static void deactivate(struct kafka_controller *c, struct sim_env *env)
     c->applied = 0;
 }
 
-static void publish(const struct kafka_controller *c, struct sim_env *env)
+static void publish(struct kafka_controller *c, struct sim_env *env)
 {
     uint32_t offline = 0;
     uint32_t refusing = 0;
     uint32_t lacking = 0;
+    bool imbalanced = false;
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
         const struct kafka_partition_info *p = &c->image.partitions[i];
         offline += p->leader < 0;
+        imbalanced = imbalanced || p->leader != p->replicas[0];
         lacking += kafka_set_size(p->isr) < p->replica_count;
         refusing +=
             p->leader >= 0 && kafka_set_size(p->isr) < kafka_effective_min_isr(&c->image, p);
+    }
+    if (c->active && imbalanced && !c->balances && !is_balancing_periodic(c)) {
+        c->balances = true;
+        balance_later(c, env);
     }
     sim_publish(env, KAFKA_CONTROLLER_BROKERS, kafka_set_size(kafka_active_brokers(&c->image)));
     sim_publish(env, KAFKA_CONTROLLER_MIGRATION, c->image.migration);
@@ -188,8 +210,12 @@ static void timer_fired(struct kafka_controller *c, struct sim_env *env, uint32_
         if (sim_setting(env, KAFKA_CONTROLLER_REBALANCE)) {
             kafka_elect_all(c, env, KAFKA_ELECT_PREFERRED);
         }
-        sim_timer_set(env, c->timers + timer,
-                      (uint64_t)sim_setting(env, KAFKA_CONTROLLER_REBALANCE_INTERVAL) * SIM_S);
+        if (is_balancing_periodic(c)) {
+            balance_later(c, env);
+        } else {
+            c->balances = false;
+            c->published = -1; /* Look for a remaining imbalance. */
+        }
         break;
     default:
         break;
@@ -223,6 +249,9 @@ static void broker_asks(struct kafka_controller *c, struct sim_env *env,
         break;
     case KAFKA_ALTER_PARTITION:
         kafka_partitions_altered(c, env, event);
+        break;
+    case KAFKA_ALLOCATE_PRODUCER_IDS:
+        kafka_allocate_ids(c, env, event);
         break;
     case KAFKA_CREATE_TOPICS:
         kafka_topic_wanted(c, env, event);
@@ -278,7 +307,11 @@ void kafka_controller_handle(struct kafka_controller *c, struct sim_env *env,
 static void controller_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct kafka_controller *c = state;
-    if (event->kind == SIM_EVENT_BOOT) {
+    const enum kafka_jvm_phase phase = kafka_jvm_event(&c->runs, env, event);
+    if (phase == KAFKA_JVM_LAUNCHES) {
+        return;
+    }
+    if (phase == KAFKA_JVM_BOOTS) {
         boot(c, env);
     } else if (!(c->migration && kafka_migration_event(c, env, event)) &&
                !kafka_quorum_event(&c->quorum, env, event)) {

@@ -17,6 +17,18 @@ static void arm(struct sim_world *world, uint32_t fault, uint64_t time_ns)
     sim_world_push(world, time_ns, SIM_PEND_FAULT, fault, SIM_FAULT_EVENT_BEGIN, 0);
 }
 
+/* The world's copy of a fault has one time, even if the plan gives a range. */
+static void draw_time(struct sim_world *world, uint32_t fault)
+{
+    struct sim_fault *f = &world->faults[fault];
+    if (f->spread_ns > 0) {
+        struct sim_rng rng;
+        sim_rng_derive_hashed(&rng, world->seed, sim_mix64(sim_hash_name("fault time/") ^ fault));
+        f->at_ns += sim_rng_between(&rng, 0, f->spread_ns);
+        f->spread_ns = 0;
+    }
+}
+
 enum sim_status sim_faults_init(struct sim_world *world)
 {
     const struct sim_plan *plan = world->plan;
@@ -27,6 +39,9 @@ enum sim_status sim_faults_init(struct sim_world *world)
         }
         memcpy(world->faults, plan->faults, plan->fault_count * sizeof *world->faults);
         world->fault_count = plan->fault_count;
+    }
+    for (uint32_t i = 0; i < world->fault_count; i++) {
+        draw_time(world, i);
     }
     if (sim_swarm_draw(world) != SIM_OK) {
         return SIM_ENOMEM;

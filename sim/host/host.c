@@ -337,17 +337,27 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
     sim_checks_crashed(world->nodes[node].checks, node);
 }
 
+static void close_files(struct sim_world *world, struct sim_env *env)
+{
+    env->refuses = true;
+    sim_net_close_all(world, env->id);
+}
+
 /* The process ends, but its machine keeps running, and keeps all disk writes, synced or not. */
 static void end_process(struct sim_world *world, struct sim_env *env, enum sim_record_kind kind)
 {
     env->up = false;
     env->down_ns = world->now_ns;
-    env->refuses = true;
     forget_volatile(world, env);
     sim_disk_forget_syncs(env->disk);
     sim_world_record(world, kind, env->id, SIM_NOBODY, 0, 0, env->incarnation, 0);
     sim_checks_crashed(env->checks, env->id);
-    sim_net_close_all(world, env->id);
+    if (kind == SIM_REC_CRASH && env->close_delay_ns > 0) {
+        sim_world_push(world, sim_add_sat(world->now_ns, env->close_delay_ns), SIM_PEND_EXIT,
+                       env->id, env->incarnation, 1);
+    } else {
+        close_files(world, env);
+    }
 }
 
 void sim_host_kill(struct sim_world *world, uint32_t node)
@@ -361,7 +371,9 @@ void sim_host_kill(struct sim_world *world, uint32_t node)
 void sim_host_exited(struct sim_world *world, const struct sim_pending *event)
 {
     struct sim_env *env = &world->nodes[event->target];
-    if (env->up && env->incarnation == event->data) {
+    if (event->data2 && env->incarnation == event->data) {
+        close_files(world, env);
+    } else if (env->up && env->incarnation == event->data) {
         end_process(world, env, SIM_REC_LEAVE);
     }
 }

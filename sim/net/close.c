@@ -2,6 +2,7 @@
  * power sends neither until it is back. A cut delays the report until it heals, so no node waits
  * for ever on a connection that has lost its messages. */
 #include "sim/net/stream.h"
+#include "sim/process.h"
 
 static struct sim_stream *stream_of(const struct sim_world *world, uint32_t from, uint32_t to)
 {
@@ -80,5 +81,39 @@ void sim_net_closed(struct sim_world *world, const struct sim_pending *event)
         env->links[peer]->unreported = true;
     } else {
         sim_host_receive(world, env, SIM_PEND_CLOSED, peer, 0);
+    }
+}
+
+void sim_close(struct sim_env *env, uint32_t peer)
+{
+    if (peer == SIM_NOBODY) {
+        sim_net_close_all(env->world, env->id);
+    } else {
+        sim_net_close(env->world, peer, env->id);
+    }
+}
+
+static bool backs_off(const struct sim_stream *s)
+{
+    return s && s->epoch != 0 && s->state == SIM_STREAM_LOSS && s->backoff > 0;
+}
+
+/* A message that the plan delays must arrive, as one does that is on its way at a close(). */
+static bool has_scripted_fate(const struct sim_plan *plan, uint32_t from, uint32_t to)
+{
+    for (uint32_t i = 0; i < plan->fate_count; i++) {
+        if (plan->fates[i].from == from && plan->fates[i].to == to) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_reconnect(struct sim_env *env, uint32_t peer)
+{
+    struct sim_stream *own = stream_of(env->world, env->id, peer);
+    if (own && (backs_off(own) || backs_off(own->back->stream)) &&
+        !has_scripted_fate(env->world->plan, env->id, peer)) {
+        sim_stream_time_out(env->world, own);
     }
 }

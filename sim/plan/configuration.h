@@ -21,6 +21,20 @@ struct sim_review {
     void (*warn)(struct sim_review *review, const char *setting, const char *message);
 };
 
+/* Another name of a setting or, with `value`, of one of its values. */
+struct sim_alias {
+    const char *key;
+    const char *value;
+    const char *means;
+};
+
+/* A second implementation of the product, with keys of its own. A key that only it has selects it,
+ * unless the scenario says otherwise. */
+struct sim_dialect {
+    const char *setting;     /* A choice, whose second value is this implementation. */
+    const char *const *keys; /* As `keys` below, but only those that the first one lacks. */
+};
+
 /* All members but `review` may be NULL. */
 struct sim_configuration {
     const char *file_key; /* The key of "config" that names a Java properties file. */
@@ -35,6 +49,9 @@ struct sim_configuration {
     /* The number in the name of a group's member, if the product has ids; NULL: its place plus 1.
      */
     uint32_t (*member_id)(const struct sim_plan *plan, uint32_t group, uint32_t place);
+    const struct sim_alias *aliases; /* Up to one without a key. */
+    const struct sim_dialect *dialect;
+    bool races; /* What a fault does depends on the phases of its timers, which seeds vary. */
 };
 
 /* The index of a kind's setting; SIM_NOBODY if it has none of that name. */

@@ -262,6 +262,7 @@ extern const char *const sim_call_names[]; /* By enum sim_tied_call; NULL-termin
 struct sim_fault {
     uint32_t kind; /* enum sim_fault_kind */
     uint64_t at_ns;
+    uint64_t spread_ns; /* Each seed adds a random time up to this to at_ns. */
     struct sim_condition when;
     uint64_t for_ns;   /* Undone after that; 0: stays. */
     uint64_t every_ns; /* Repeat at this interval (flapping); 0: once. */

@@ -286,7 +286,8 @@ static const char *faults_problem(const struct sim_plan *plan, uint32_t servers)
 {
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault *f = &plan->faults[i];
-        if (!time_is_good(f->at_ns) || !time_is_good(f->for_ns) || !time_is_good(f->every_ns)) {
+        if (!time_is_good(sim_add_sat(f->at_ns, f->spread_ns)) || !time_is_good(f->for_ns) ||
+            !time_is_good(f->every_ns)) {
             return "a fault's time is too large";
         }
         if (!selection_is_good(plan, &f->targets, true) ||

@@ -2,14 +2,15 @@
  * the two cannot differ:
  *
  *     "FALPLAN" version | sizes and times | zones | groups | nodes | workloads | script | links |
- *     administrators | faults | swarm | fates | texts | ties
+ *     administrators | faults | swarm | fates | texts | ties | spreads
  *
- * Format 14 adds the ties of faults; a plan without any is written in format 13. A distribution has
- * only the parts it uses. */
+ * Format 14 adds the ties of faults, and 15 the spreads of their times. A plan is written in the
+ * oldest of these formats that can hold it. A distribution has only the parts it uses. */
 #include "sim/plan/plan_io_internal.h"
 
 #define MAGIC UINT64_C(0x0d4e414c504c4146) /* "FALPLAN", version 13 */
 #define MAGIC_14 UINT64_C(0x0e4e414c504c4146)
+#define MAGIC_15 UINT64_C(0x0f4e414c504c4146)
 #define MAGIC_4 UINT64_C(0x044e414c504c4146)
 
 void sim_io_dist(struct sim_codec *c, struct sim_dist *dist)
@@ -103,18 +104,23 @@ void sim_io_kind(struct sim_codec *c, const struct sim_node_kind **kind)
     }
 }
 
-/* Settings are stored by number, so a different count means a different version of the kind. */
+/* Settings are stored by number, so a different count means a different version of the kind. The
+ * models of products only append settings, so an older plan gets their defaults. */
 static void io_settings(struct sim_codec *c, struct sim_plan_node *node)
 {
     const uint32_t expected = node->kind ? node->kind->setting_count : 0;
     uint32_t count = expected;
     sim_codec_u32(c, &count);
-    if (count != expected || count > SIM_SETTINGS_MAX) {
+    const bool older = count > 0 && count < expected && node->kind->configuration;
+    if ((count != expected && !older) || expected > SIM_SETTINGS_MAX) {
         sim_codec_fail(c, SIM_EINVAL);
         return;
     }
     for (uint32_t i = 0; i < count; i++) {
         io_value(c, &node->settings[i]);
+    }
+    for (uint32_t i = count; i < expected; i++) {
+        node->settings[i] = node->kind->settings[i].standard;
     }
 }
 
@@ -368,12 +374,14 @@ static void io_ties(struct sim_codec *c, struct sim_plan *plan)
 
 static uint64_t magic_of(const struct sim_plan *plan)
 {
+    uint64_t magic = MAGIC;
     for (uint32_t i = 0; i < plan->fault_count; i++) {
-        if (plan->faults[i].tie.present) {
-            return MAGIC_14;
+        if (plan->faults[i].spread_ns > 0) {
+            return MAGIC_15;
         }
+        magic = plan->faults[i].tie.present ? MAGIC_14 : magic;
     }
-    return MAGIC;
+    return magic;
 }
 
 static void io_plan(struct sim_codec *c, struct sim_plan *plan)
@@ -384,7 +392,7 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
         sim_io_read_format_4(c, plan);
         return;
     }
-    if (magic != MAGIC && magic != MAGIC_14) {
+    if (magic != MAGIC && magic != MAGIC_14 && magic != MAGIC_15) {
         sim_codec_fail(c, SIM_EINVAL);
     }
     sim_io_sizes(c, plan);
@@ -392,8 +400,11 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
     io_members(c, plan);
     io_rules(c, plan);
     io_texts(c, plan);
-    if (magic == MAGIC_14) {
+    if (magic != MAGIC) {
         io_ties(c, plan);
+    }
+    for (uint32_t i = 0; magic == MAGIC_15 && i < plan->fault_count && c->status == SIM_OK; i++) {
+        sim_codec_u64(c, &plan->faults[i].spread_ns);
     }
     if (c->status == SIM_OK && magic != magic_of(plan)) {
         sim_codec_fail(c, SIM_EINVAL); /* Each plan has one form. */

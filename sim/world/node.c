@@ -1,4 +1,6 @@
 /* The effects a node may ask for: thin wrappers around the owning module. */
+#include "sim/plan/configuration.h"
+#include "sim/process.h"
 #include "sim/world/world_internal.h"
 
 #include <inttypes.h>
@@ -161,6 +163,23 @@ uint32_t sim_timers(struct sim_env *env, uint32_t count)
     const uint32_t first = env->timers_used;
     env->timers_used += count;
     return first;
+}
+
+void sim_set_close_delay(struct sim_env *env, uint64_t delay_ns)
+{
+    env->close_delay_ns = delay_ns;
+}
+
+uint32_t sim_setting_index(const struct sim_env *env, const char *name)
+{
+    const uint32_t index = sim_setting_named(env->kind, name);
+    assert(index != SIM_NOBODY);
+    return index;
+}
+
+bool sim_run_begins(const struct sim_env *env)
+{
+    return env->world->now_ns == 0;
 }
 
 void sim_exit(struct sim_env *env)

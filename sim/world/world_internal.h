@@ -32,7 +32,8 @@ enum sim_pending_kind {
     SIM_PEND_WORKLOAD, /* target: workload; an open loop's next operation is due */
     SIM_PEND_PHASE,    /* data: 0: the end of a phase of the run; else the one in which to look */
     SIM_PEND_CLOSED,   /* data: the peer that closed a connection; data2: incarnation */
-    SIM_PEND_EXIT,     /* data: incarnation; the process ends */
+    SIM_PEND_EXIT, /* data: incarnation; the process ends; data2: 1: a killed one closes its files
+                    */
 };
 
 /* A keep-alive is the first message of its kind that a node sends to a peer when a timer fires, and
@@ -189,8 +190,9 @@ struct sim_env {
     struct sim_caller *caller; /* NULL: it has called no other group yet. */
     bool has_stored;           /* Its disk held data when it was wiped. */
     struct sim_load load;
-    uint64_t down_ns;      /* When its process last ended; 0: never. */
-    uint64_t data_lost_ns; /* When its disk last lost or corrupted data; 0: never. */
+    uint64_t down_ns;        /* When its process last ended; 0: never. */
+    uint64_t close_delay_ns; /* sim_set_close_delay() */
+    uint64_t data_lost_ns;   /* When its disk last lost or corrupted data; 0: never. */
     struct sim_outside_disk outside;
     bool shares_streams; /* sim_use_shared_streams() */
 };

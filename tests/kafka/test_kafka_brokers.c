@@ -10,6 +10,10 @@
 #define BROKER "nodes[1].config."
 #define PRODUCER "nodes[2].config."
 #define TOPIC CONTROLLER "topics=--topic t "
+#define FLUSH_MS                                                                                   \
+    "checks=[]", TOPIC "--config flush.ms=500", BROKER "log.initial.task.delay.ms=5000",           \
+        "faults=[{'at': '9s', 'crash': 'b1'}]"
+#define RD PRODUCER "client.library=librdkafka"
 #define SETS_MAX 8
 
 enum { CONTROLLERS, BROKERS, PRODUCERS };
@@ -68,6 +72,18 @@ Test(kafka_brokers, settings_come_from_the_scenario_then_the_file_then_the_versi
          2,
          {PRODUCER "kafka.version=zk-2.8", PRODUCER "enable.idempotence=true"}},
         {PRODUCERS, "enable.idempotence", 0, {PRODUCER "acks=1"}},
+        {PRODUCERS, "enable.idempotence", 0, {RD}},
+        {PRODUCERS, "delivery.timeout.ms", 300000, {RD}},
+        {PRODUCERS, "acks", 2, {RD, BROKER "kafka.version=kraft-3.3"}},
+        {PRODUCERS,
+         "max.in.flight.requests.per.connection",
+         5,
+         {RD, PRODUCER "enable.idempotence=true"}},
+        {PRODUCERS, "socket.timeout.ms", 59900, {RD, PRODUCER "transactional.id=x"}},
+        {PRODUCERS, "delivery.timeout.ms", 7000, {PRODUCER "message.timeout.ms=7000"}},
+        {PRODUCERS, "client.library", 1, {PRODUCER "message.timeout.ms=7000"}},
+        {PRODUCERS, "client.library", 1, {PRODUCER "socket.keepalive.enable=true"}},
+        {PRODUCERS, "client.library", 0, {PRODUCER "client.id=x"}},
         {CONTROLLERS, "eligible.leader.replicas.version", 0, {BROKER "kafka.version=kraft-4.0"}},
         {CONTROLLERS, "min.insync.replicas", 2, {BROKER "server.properties=s.properties"}},
         {CONTROLLERS,
@@ -118,6 +134,17 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
         {"did you mean \"retention.ms\"", {TOPIC "--config retension.ms=1"}},
         {"s.properties:2: kafka_broker has no setting \"acks\"",
          {BROKER "server.properties=s.properties"}},
+        {"did you mean \"message.timeout.ms\"", {PRODUCER "mesage.timeout.ms=1"}},
+        {"only librdkafka has the key",
+         {PRODUCER "client.library=java", PRODUCER "socket.timeout.ms=100"}},
+        {"only the Java client has buffer.memory", {RD, PRODUCER "buffer.memory=100000"}},
+        {"must be above linger.ms", {PRODUCER "message.timeout.ms=9", PRODUCER "linger.ms=9"}},
+        {"a batch must fit into buffer.memory", {PRODUCER "buffer.memory=1000"}},
+        {"needs Kafka 4.0",
+         {BROKER "kafka.version=kraft-3.6",
+          "nodes[3]={'kind': 'kafka_consumer', 'name': 'r', 'config': {'bootstrap.servers': 'b', "
+          "'topic': 't', 'group.id': 'g', 'group.protocol': 'CONSUMER', 'kafka.version': "
+          "'kraft-4.1'}}"}},
         {"cannot be read", {BROKER "server.properties=missing"}},
         {"INVALID_REPLICATION_FACTOR", {TOPIC "--replication-factor 5"}},
         {"INVALID_REPLICATION_FACTOR", {TOPIC, BROKER "default.replication.factor=5"}},
@@ -203,8 +230,10 @@ Test(kafka_brokers, a_fenced_broker_gets_a_replica_only_if_its_rack_has_no_other
     "nodes[3]={'kind': 'kafka_consumer', 'name': 'r', 'config': {'bootstrap.servers': 'b', "       \
     "'topic': 't', 'auto.offset.reset': 'earliest'}}"
 /* Each second nine producers send a request at the same moment, and each takes 10 ms. */
+/* The pause puts the producers in step. */
 #define BURST                                                                                      \
     TOPIC, "nodes[2].count=9", PRODUCER "throughput=1",                                            \
+        "faults=[{'at': '1s', 'pause': 'p', 'for': '2s'}]",                                        \
         "nodes[1].config={'controller.quorum.bootstrap.servers': 'c', 'num.io.threads': 1, "       \
         "'num.network.threads': 1, 'request.handler.time.us': 10000}"
 #define AHEAD(group) "nodes[" #group "].host={'clock': {'offset': '30min'}}"
@@ -219,6 +248,14 @@ Test(kafka_brokers, a_fenced_broker_gets_a_replica_only_if_its_rack_has_no_other
 #define TIGHT_QUOTA                                                                                \
     "duration=240s", BROKER "producer_byte_rate=20000", PRODUCER "record.size=900000",             \
         PRODUCER "num.records=6", PRODUCER "delivery.timeout.ms=900000"
+#define FAR_FOLLOWER                                                                               \
+    "topology.links[1]={'between': ['b1', 'b2'], 'latency': '100ms'}", "duration=20s"
+#define ALONE_KILLED TOPIC, "duration=50s", "faults=[{'at': '9s', 'kill': 'b1', 'for': '1s'}]"
+#define MOVES "checks=[]", "faults=[" COMMAND("6s", "b2", "take_leadership") "]"
+#define UNCLEAN(version)                                                                           \
+    "checks=[]", "duration=35s", BROKER "kafka.version=" version,                                  \
+        TOPIC "--replica-assignment 1:2 --config unclean.leader.election.enable=true",             \
+        "faults=[{'at': '6s', 'kill': 'b2', 'for': '12s'}, {'at': '17s', 'kill': 'b1'}]"
 #define LARGE PRODUCER "record.size=10000"
 
 Test(kafka_brokers, settings_and_commands_have_their_effects)
@@ -257,7 +294,7 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "duration=40s", LARGE, PRODUCER "num.records=50",
          TOPIC "--config retention.ms=1000 --config file.delete.delay.ms=0",
          BROKER "log.retention.check.interval.ms=500",
-         "faults=[" COMMAND("10s", "b1", "controlled_shutdown") ", {'at': '11s', 'restart': 'b1'}]",
+         "faults=[" COMMAND("10s", "b1", "controlled_shutdown") ", {'at': '14s', 'restart': 'b1'}]",
          "expect={'disk_max': '<= 10kB', 'committed_kept': 'holds', 'acked_kept': 'holds'}"},
         {"title=retention stops a broker that cannot record the new start of its log", "checks=[]",
          PRODUCER "num.records=50",
@@ -280,20 +317,44 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "expect={'write_latency_p50': '55ms..62ms'}"},
         {"title=unless that is full", BURST, BROKER "queued.max.requests=1",
          "expect={'write_latency_p50': '75ms..82ms'}"},
+        {"title=a connection has one request served at a time", FAR_FOLLOWER,
+         "expect={'write_latency_p50': '>= 900ms'}"},
+        {"title=which costs nothing with acks=1", FAR_FOLLOWER, PRODUCER "acks=1",
+         "expect={'write_latency_p50': '<= 10ms'}"},
+        {"title=a restarted JVM takes its time", ALONE_KILLED, BROKER "jvm.start.time=20s",
+         "expect={'ack_gap': '21s..23s'}"},
+        {"title=and so does the recovery of its logs", ALONE_KILLED, BROKER "jvm.start.time=20s",
+         BROKER "log.recovery.rate=2000", "expect={'ack_gap': '27s..30s'}"},
+        {"title=a timeout opens a new connection, which does not wait for TCP's backoff",
+         "duration=130s", "topology.links[0].user_timeout=15min",
+         "faults=[{'at': '9s', 'isolate': 'p', 'for': '56s'}]", "expect={'ack_gap': '56s..70s'}"},
+        {"title=before 3.9 KRaft ignores the setting for unclean elections", UNCLEAN("kraft-3.7"),
+         "expect={'unclean_elections': 0, 'offline_partitions': 1}"},
+        {"title=and from then on obeys it", UNCLEAN("kraft-3.9"),
+         "expect={'unclean_elections': 1}"},
+        {"title=librdkafka fails records when its queue is full", "checks=[]", TOPIC,
+         PRODUCER "queue.buffering.max.messages=10", "faults=[{'at': '6s', 'kill': 'b1'}]",
+         "expect={'given_up': '50..60'}"},
+        {"title=it spends no retry on a broker that is not the leader", RD, PRODUCER "retries=0",
+         MOVES, "expect={'given_up': 0}"},
+        {"title=which the Java client does", PRODUCER "retries=0", MOVES,
+         "expect={'given_up': '>= 1'}"},
         {"title=flush.messages makes a write wait for the disk", TOPIC "--config flush.messages=1",
          "nodes[1].host={'disk': {'sync': '40ms'}}", "expect={'write_latency_p50': '40ms..55ms'}"},
-        {"title=flush.ms bounds the loss in a power cut", "checks=[]",
-         TOPIC "--config flush.ms=500", "faults=[{'at': '9s', 'crash': 'b1'}]",
+        {"title=flush.ms bounds the loss in a power cut", FLUSH_MS,
+         BROKER "log.flush.scheduler.interval.ms=100",
          "expect={'acked_lost': '<= 6', 'as_documented': 'holds'}"},
+        {"title=but without the scheduler it is checked only once", FLUSH_MS,
+         "expect={'acked_lost': '35..45', 'as_documented': 'holds'}"},
         {"title=a clean shutdown flushes the log", "duration=30s", TOPIC,
          "faults=[" COMMAND("9s", "b1",
-                            "controlled_shutdown") ", {'at': '11s', 'crash': 'b1', 'for': '1s'}, "
-                                                   "{'at': '13s', 'restart': 'b1'}]",
+                            "controlled_shutdown") ", {'at': '13s', 'crash': 'b1', 'for': '1s'}, "
+                                                   "{'at': '15s', 'restart': 'b1'}]",
          "expect={'acked_kept': 'holds', 'committed_kept': 'holds'}"},
         {"title=before 3.7 a write that waits while the ISR shrinks fails after its append",
          "checks=[]", "duration=20s", BROKER "kafka.version=kraft-3.6",
          BROKER "min.insync.replicas=3", "faults=[{'at': '6s', 'kill': 'b3'}]",
-         "expect={'not_enough_replicas_after_append': 5, 'no_duplicates': 'holds'}"},
+         "expect={'not_enough_replicas_after_append': 1, 'no_duplicates': 'holds'}"},
         {"title=a restarted broker ignores the answer to an earlier heartbeat", "duration=20s",
          CONTROLLER "controller.quorum.append.linger.ms=500",
          BROKER "broker.heartbeat.interval.ms=100",

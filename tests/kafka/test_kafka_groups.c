@@ -179,7 +179,7 @@ Test(kafka_groups, the_story_has_rebalances_removals_and_failed_commits)
     EXPECT_EXIT(0,
                 RUN(AT("20s", "join", "a") THEN("24.5s", "pause", "broker")) A
                 "enable.auto.commit=false" A "max.poll.records=1" A "work_per_record=10ms",
-                "a: an offset commit fails: REQUEST_TIMED_OUT");
+                "a: an offset commit fails: DisconnectException");
 }
 
 #define COMMITS(how, faults)                                                                       \

@@ -42,7 +42,8 @@ Test(kafka_incidents, the_flush_settings_protect_internal_topics)
 {
     EXPECT_EXIT(0, RUN KEPT ONE_TRANSACTION BROKER "log.flush.interval.messages=1");
     EXPECT_EXIT(0, RUN KEPT PRODUCER "num.records=4" CONSUMER "group.id=g" BROKER
-                                     "log.flush.interval.ms=100");
+                                     "log.flush.scheduler.interval.ms=100" BROKER
+                                     "log.initial.task.delay.ms=0");
 }
 
 /* Without the flush of 3 s it would join in 1.1 s. */
@@ -128,7 +129,7 @@ Test(kafka_incidents, retention_does_not_hide_what_acks_0_has_lost)
 {
     EXPECT_EXIT(
         0, RUN SHORT_RETENTION PRODUCER
-        "acks=0 --set nodes[3].start=absent --set 'expect={\"sent_lost\": \"60..80\"}'" FAULTS(
+        "acks=0 --set nodes[3].start=absent --set 'expect={\"sent_lost\": \"55..80\"}'" FAULTS(
             "{\"at\": \"10s\", \"crash\": \"broker\", \"for\": \"5s\"}"));
 }
 
@@ -150,4 +151,34 @@ Test(kafka_incidents, a_closed_consumer_does_not_restart)
                 "group.id=g" CONSUMER "auto.offset.reset=none" CONSUMER
                 "restart.ms=10000 --set expect.group_joined=violated" FAULTS(
                     "{\"at\": \"12s\", \"command\": {\"of\": \"consumer\", \"name\": \"close\"}}"));
+}
+
+Test(kafka_incidents, a_leader_stops_once_its_peers_know_its_successor)
+{
+    EXPECT_EXIT(
+        0, "run tests/kafka/real/rolling_restart.json --verbose --set expect={} --set checks=[] "
+           "--set duration=25s --set nodes[2].config.throughput=1 "
+           "--set nodes[1].config.jvm.stop.time=0s --set 'faults=[{\"at\": \"10s\", "
+           "\"command\": {\"of\": \"broker1\", \"name\": \"controlled_shutdown\"}}]'");
+    const char *line = strstr(output, "broker1 shuts down");
+    cr_assert(line, "%s", output);
+    cr_expect_float_eq(strtod(line - strlen("12.000 s  "), NULL), 12.1, 0.1, "%s", output);
+}
+
+Test(kafka_incidents, a_woken_leader_wins_its_race_in_some_seeds_only)
+{
+    EXPECT_EXIT(
+        0, "sweep tests/kafka/real/pause_leader_acks_1.json --seeds 1..60 --jobs 1 --set checks=[] "
+           "--set duration=32s --set expect={} --set nodes[1].config.metadata.apply.time=0s --set "
+           "'expect_over_seeds={\"acked_lost\": {\"<= 1400\": \"1%..30%\"}}'");
+}
+
+Test(kafka_incidents, run_names_the_command_that_shows_the_spread)
+{
+    EXPECT_EXIT(0, "run scenarios/kafka/K26_leader_killed.json", "To see the spread",
+                "lab scenarios/kafka/K26_leader_killed.json --seeds 1..20 --measure ");
+    EXPECT_EXIT(0, "lab scenarios/kafka/K26_leader_killed.json --seeds 1..3 --measure ack_gap",
+                "ack_gap: min ");
+    EXPECT_EXIT(0, RUN);
+    cr_expect_null(strstr(output, "spread"));
 }

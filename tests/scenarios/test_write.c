@@ -104,3 +104,19 @@ Test(write, tells_what_the_format_cannot_say)
     cr_expect_not_null(strstr(problem, "different settings"));
     scenario_release(&s);
 }
+
+#define RANGED(range) HEAD RAFT ", \"faults\": [{\"at\": \"" range "\", \"crash\": \"n1\"}]}"
+
+Test(write, keeps_a_range_as_the_time_of_a_fault)
+{
+    struct scenario s;
+    must_parse(&s, RANGED("1s..3s"));
+    size_t size_bytes;
+    uint8_t *bytes = plan_bytes(&s.plan, &size_bytes);
+    struct sim_plan read;
+    cr_assert_eq(sim_plan_read(&read, bytes, size_bytes, node_registry_find), SIM_OK);
+    cr_expect_eq(read.faults[0].spread_ns, 2 * SIM_S);
+    sim_plan_release(&read);
+    free(bytes);
+    expect_same("a range", s);
+}

@@ -281,3 +281,28 @@ Test(plan, names_every_kind)
     expect_names(sim_fault_kind_name, SIM_FAULT_KIND_COUNT);
     expect_names(sim_swarm_family_name, SIM_SWARM_FAMILY_COUNT);
 }
+
+#define RANGED(range) HEAD RAFT ", \"faults\": [{\"at\": \"" range "\", \"crash\": \"n1\"}]}"
+
+Test(plan, lets_each_seed_draw_the_time_of_a_fault_from_its_range)
+{
+    struct scenario s;
+    struct runner runner = {0};
+    must_parse(&s, RANGED("1s..3s"));
+    cr_assert(runner_init(&runner, &s.plan));
+    uint32_t early = 0;
+    for (uint64_t seed = 1; seed <= 12; seed++) {
+        size_t count;
+        const uint64_t at_ns =
+            sim_world_faults(must_run(&runner, &s.plan, seed, NULL), &count)->at_ns;
+        cr_expect(at_ns >= SIM_S && at_ns <= 3 * SIM_S);
+        early += at_ns < 2 * SIM_S;
+    }
+    cr_expect(early > 0 && early < 12);
+    runner_release(&runner);
+    scenario_release(&s);
+    cr_expect_neq(parse(&s, RANGED("3s..1s")), SIM_OK);
+    scenario_release(&s);
+    cr_expect_neq(parse(&s, RANGED("1s..10s")), SIM_OK, "the run ends at 10 s");
+    scenario_release(&s);
+}

@@ -17,13 +17,6 @@
     .command_summaries = (const char *const[]){"commit offsets and leave the group"}
 /* clang-format on */
 
-/* Draw a time from a KAFKA_WORK_SETTING. */
-static inline uint64_t kafka_work_ns(struct sim_env *env, uint32_t setting)
-{
-    const struct sim_value range = sim_setting_range(env, setting);
-    return range.high > 0 ? sim_random_between(env, (uint64_t)range.low, (uint64_t)range.high) : 0;
-}
-
 extern const struct sim_node_kind kafka_producer_kind;
 extern const struct sim_node_kind kafka_consumer_kind;
 extern const struct sim_node_kind kafka_processor_kind;

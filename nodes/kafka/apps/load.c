@@ -23,6 +23,7 @@ struct load {
     uint64_t begun;    /* those that no longer wait for the first metadata, */
     uint64_t sent;     /* and those that the producer has taken. */
     uint64_t stamp_ns; /* Of the last one. */
+    uint64_t key;      /* Of the next one, if the producer has refused it; else 0. */
     uint64_t rate;     /* As configured since `paced_ns`, when `paced_due` records were due. */
     uint64_t most;
     uint64_t paced_ns;
@@ -45,10 +46,11 @@ enum setting {
     DURATION,
     ABORTS,
     RESTART,
-    SETTINGS
+    CONNECTIONS,
+    HOT_KEY = CONNECTIONS + KAFKA_CONNECTION_SETTING_COUNT + KAFKA_PRODUCER_MORE_COUNT,
 };
 
-static const struct sim_setting settings[SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS,
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
     [TOPIC] = KAFKA_TOPIC_SETTING("topic", "the topics to write to, in turn"),
@@ -62,6 +64,12 @@ static const struct sim_setting settings[SETTINGS] = {
     [ABORTS] =
         KAFKA_NUMBER("transaction.aborts", 0, 0, "abort one in this many transactions; 0: none"),
     [RESTART] = KAFKA_RESTART_SETTING(0),
+    [CONNECTIONS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
+    [HOT_KEY] = {.name = "hot.key.percent",
+                 .type = SIM_SETTING_COUNT,
+                 .maximum = 100,
+                 .summary = "this percentage of the records has the key 1"},
 };
 
 enum fact { FACT_ACKED, FACT_FAILED, FACTS };
@@ -87,9 +95,11 @@ static void describe_tell(uint32_t tell, const uint64_t *words, char *text, size
 
 /* ---- Sending ------------------------------------------------------------------------------- */
 
+/* Rounded, so that a tick of any phase sends the record that is closest in time. */
 static uint64_t due_by(const struct load *load, uint64_t now_ns)
 {
-    const uint64_t due = load->paced_due + sim_muldiv64(now_ns - load->paced_ns, load->rate, SIM_S);
+    const uint64_t halves = sim_muldiv64(now_ns - load->paced_ns, 2 * load->rate, SIM_S);
+    const uint64_t due = load->paced_due + (halves + 1) / 2;
     return due < load->most ? due : load->most;
 }
 
@@ -106,7 +116,7 @@ static void take_pace(struct load *load, struct sim_env *env)
     }
 }
 
-static void tick(struct load *load, struct sim_env *env)
+static void tick(struct load *load, struct sim_env *env, bool first)
 {
     const uint64_t due = due_by(load, sim_monotonic_ns(env));
     if (due > load->asked) {
@@ -119,10 +129,22 @@ static void tick(struct load *load, struct sim_env *env)
         load->begun = load->asked;
     }
     if (load->rate > 0 && load->begun < load->most) {
-        const uint64_t interval_ns = (SIM_S + load->rate - 1) / load->rate;
+        uint64_t interval_ns = (SIM_S + load->rate - 1) / load->rate;
+        interval_ns = interval_ns > TICK_NS ? interval_ns : TICK_NS;
+        /* Each seed gives the ticks another phase. */
         sim_timer_set(env, load->timers + TIMER_TICK,
-                      interval_ns > TICK_NS ? interval_ns : TICK_NS);
+                      first ? interval_ns / 2 + kafka_phase(env, interval_ns) : interval_ns);
     }
+}
+
+static uint64_t draw_key(struct sim_env *env)
+{
+    const uint64_t hot = (uint64_t)sim_setting(env, HOT_KEY);
+    const uint64_t keys = (uint64_t)sim_setting(env, KEYS);
+    if (hot > 0 && sim_random_between(env, 1, 100) <= hot) {
+        return 1;
+    }
+    return keys ? sim_random_between(env, 1, keys) : KAFKA_NO_KEY;
 }
 
 /* What the producer does not take waits, as Kafka's send() blocks. */
@@ -130,14 +152,14 @@ static void send_due(struct load *load, struct sim_env *env)
 {
     for (; load->sent < load->begun; load->sent++) {
         const uint64_t now_ns = sim_monotonic_ns(env);
-        const uint64_t keys = (uint64_t)sim_setting(env, KEYS);
-        const uint64_t key = keys ? sim_random_between(env, 1, keys) : KAFKA_NO_KEY;
+        load->key = load->key ? load->key : draw_key(env);
         load->stamp_ns = now_ns > load->stamp_ns ? now_ns : load->stamp_ns + 1;
         const uint64_t value = (uint64_t)sim_self(env) << TIME_BITS | (load->stamp_ns & TIME_MASK);
-        if (!kafka_producer_send(&load->producer, env, (uint32_t)load->sent, key, value,
+        if (!kafka_producer_send(&load->producer, env, (uint32_t)load->sent, load->key, value,
                                  (uint32_t)sim_setting(env, SIZE))) {
             break;
         }
+        load->key = 0;
     }
 }
 
@@ -189,7 +211,7 @@ static void take_report(struct load *load, struct sim_env *env, const struct kaf
 static void timer_fired(struct load *load, struct sim_env *env, uint32_t timer)
 {
     if (timer == TIMER_TICK) {
-        tick(load, env);
+        tick(load, env, false);
     } else if (timer == TIMER_TRANSACTION) {
         load->transaction_due = true;
     } else if (timer == TIMER_RESTART) {
@@ -214,7 +236,7 @@ static void load_event(void *state, struct sim_env *env, const struct sim_event 
     }
     if (event->kind == SIM_EVENT_BOOT || event->kind == SIM_EVENT_CONFIGURE) {
         take_pace(load, env);
-        tick(load, env);
+        tick(load, env, true);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer - load->timers < TIMERS) {
         timer_fired(load, env, event->timer - load->timers);
     } else {
@@ -236,7 +258,7 @@ const struct sim_node_kind kafka_producer_kind = {
     .event = load_event,
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
-    .setting_count = SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &kafka_producer_configuration,
     .statistics = 1U << FACT_ACKED,
     .facts = facts,

@@ -8,7 +8,12 @@
 #include "nodes/kafka/apps/processor.h"
 #include "nodes/kafka/checks/clients.h"
 
-static const struct sim_setting settings[] = {KAFKA_PROCESSOR_SETTINGS};
+static const struct sim_setting settings[] = {
+    KAFKA_PROCESSOR_SETTINGS,
+    [KAFKA_PROCESSOR_SETTING_COUNT] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
+    KAFKA_CONSUMER_MORE_SETTINGS,
+};
 
 static void poll_inputs(struct kafka_processor *s, struct sim_env *env)
 {
@@ -26,7 +31,7 @@ static void poll_inputs(struct kafka_processor *s, struct sim_env *env)
     }
     if (s->count > 0) {
         s->step = KAFKA_PROCESSOR_WORKS;
-        sim_timer_set(env, s->timer, kafka_work_ns(env, KAFKA_PROCESSOR_WORK));
+        sim_timer_set(env, s->timer, kafka_draw_ns(env, KAFKA_PROCESSOR_WORK));
     }
 }
 
@@ -55,7 +60,7 @@ static void send_outputs(struct kafka_processor *s, struct sim_env *env)
         if (++s->sent == s->count) {
             break;
         }
-        const uint64_t work_ns = kafka_work_ns(env, KAFKA_PROCESSOR_WORK);
+        const uint64_t work_ns = kafka_draw_ns(env, KAFKA_PROCESSOR_WORK);
         if (work_ns > 0) {
             s->step = KAFKA_PROCESSOR_WORKS;
             sim_timer_set(env, s->timer, work_ns);
@@ -79,7 +84,7 @@ static void end_poll(struct kafka_processor *s, struct sim_env *env)
         kafka_consumer_rewind(&s->consumer, env);
     } else if (!s->producer.transactional &&
                !sim_setting(env, KAFKA_PROCESSOR_CONSUMER + KAFKA_CONSUMER_AUTO_COMMIT)) {
-        kafka_consumer_commit(&s->consumer, env);
+        kafka_consumer_commit(&s->consumer, env, false);
     }
 }
 
@@ -163,7 +168,7 @@ const struct sim_node_kind kafka_processor_kind = {
     .event = processor_event,
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
-    .setting_count = KAFKA_PROCESSOR_SETTING_COUNT,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &kafka_client_configuration,
     KAFKA_CLOSE_COMMAND,
     .streams = true,

@@ -27,6 +27,8 @@ enum fact { FACT_READ, FACT_REBALANCES, FACTS };
 static const struct sim_fact facts[FACTS] = {
     [FACT_READ] = {.name = "read"}, [FACT_REBALANCES] = {.name = "rebalances"}};
 
+enum command { COMMAND_CLOSE, COMMAND_RESET };
+
 enum commit { COMMIT_ASYNC, COMMIT_SYNC, COMMIT_BEFORE };
 static const char *const commit_names[] = {"async", "sync", "before", NULL};
 
@@ -41,10 +43,12 @@ enum setting {
     RESTART,
     COMMIT,
     API_TIMEOUT,
-    SETTINGS
+    CONNECTIONS,
+    BACKOFF_MAX = CONNECTIONS + KAFKA_CONNECTION_SETTING_COUNT + KAFKA_CONSUMER_MORE_COUNT,
+    POISON,
 };
 
-static const struct sim_setting settings[SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS,
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     [TOPIC] = KAFKA_TOPIC_SETTING("topic", "the topic to read"),
@@ -68,6 +72,12 @@ static const struct sim_setting settings[SETTINGS] = {
                              "or commitSync() after processing a poll, or commitSync() before it"),
     [API_TIMEOUT] =
         KAFKA_NUMBER("default.api.timeout.ms", 60000, 0, "commitSync() waits at most this long"),
+    [CONNECTIONS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_CONSUMER_MORE_SETTINGS,
+    [BACKOFF_MAX] = KAFKA_BACKOFF_MAX_SETTING,
+    [POISON] = KAFKA_NUMBER(
+        "poison.offset", -1, -1,
+        "the record at this offset of a partition makes the application fail each time; -1: none"),
 };
 
 /* ---- The application ----------------------------------------------------------------------- */
@@ -85,9 +95,9 @@ static void add_task(struct reader *reader, struct sim_env *env,
 
 static void commit(struct reader *reader, struct sim_env *env)
 {
-    kafka_consumer_commit(&reader->consumer, env);
-    if (sim_setting(env, COMMIT) != COMMIT_ASYNC && !sim_setting(env, POLLS_ON) &&
-        kafka_consumer_is_committing(&reader->consumer)) {
+    const bool waits = sim_setting(env, COMMIT) != COMMIT_ASYNC && !sim_setting(env, POLLS_ON);
+    kafka_consumer_commit(&reader->consumer, env, waits);
+    if (waits && kafka_consumer_is_committing(&reader->consumer)) {
         reader->commits = true;
         sim_timer_set(env, reader->timer, kafka_ms(env, API_TIMEOUT));
     }
@@ -110,6 +120,34 @@ static bool is_idle(const struct reader *reader)
     return !reader->first && !reader->commits;
 }
 
+static void drop_tasks(struct reader *reader, struct sim_env *env)
+{
+    while (reader->first) {
+        struct task *task = reader->first;
+        reader->first = task->next;
+        sim_release(env, task);
+    }
+}
+
+/* If the batch has the poison record, process the records before it, and fail. */
+static bool is_poisoned(struct reader *reader, struct sim_env *env,
+                        const struct kafka_record_batch *batch)
+{
+    const int64_t index = sim_setting(env, POISON) - batch->offset;
+    if (index < 0 || index >= batch->count) {
+        return false;
+    }
+    struct kafka_record_batch before = *batch;
+    before.count = (uint32_t)index;
+    if (index > 0) {
+        kafka_consumer_processed(&reader->consumer, env, &before);
+    }
+    drop_tasks(reader, env);
+    kafka_consumer_fail(&reader->consumer, env,
+                        "the application throws on the record at poison.offset");
+    return true;
+}
+
 /* Finish the tasks that need no more time, and start the next one that does. */
 static void work(struct reader *reader, struct sim_env *env)
 {
@@ -119,6 +157,9 @@ static void work(struct reader *reader, struct sim_env *env)
             sim_timer_set(env, reader->timer, task->work_ns);
             task->work_ns = 0;
             reader->works = true;
+            return;
+        }
+        if (is_poisoned(reader, env, &task->batch)) {
             return;
         }
         if (task->batch.count > 0) {
@@ -145,13 +186,13 @@ static bool poll_once(struct reader *reader, struct sim_env *env)
         for (uint32_t i = 0; i < batch.count; i++) {
             const bool is_slow =
                 slow && sim_mix64(sim_get64(batch.values + 8 * (size_t)i)) % slow == 0;
-            work_ns += kafka_work_ns(env, is_slow ? SLOW_WORK : WORK);
+            work_ns += kafka_draw_ns(env, is_slow ? SLOW_WORK : WORK);
         }
         add_task(reader, env, &batch, work_ns);
         reader->read += batch.count;
     }
     for (; reader->consumer.gained > 0; reader->consumer.gained--) {
-        add_task(reader, env, &(struct kafka_record_batch){0}, kafka_work_ns(env, PARTITION_WORK));
+        add_task(reader, env, &(struct kafka_record_batch){0}, kafka_draw_ns(env, PARTITION_WORK));
     }
     if (reader->consumer.commits_first && reader->read > before) {
         commit(reader, env);
@@ -184,6 +225,20 @@ static void run(struct reader *reader, struct sim_env *env)
     }
 }
 
+/* Kafka's tool needs the members to be stopped, so the work in hand is lost. */
+static void reset_offsets(struct reader *reader, struct sim_env *env)
+{
+    if (!reader->consumer.group.channel.key) {
+        sim_log(env, "has no offsets to reset, because it has no group.id");
+        return;
+    }
+    drop_tasks(reader, env);
+    sim_timer_cancel(env, reader->timer);
+    reader->works = reader->commits = reader->restarts = reader->closes = false;
+    reader->consumer.resets = true;
+    kafka_consumer_restart(&reader->consumer, env);
+}
+
 static void reader_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct reader *reader = state;
@@ -191,6 +246,8 @@ static void reader_event(void *state, struct sim_env *env, const struct sim_even
         reader->timer = sim_timers(env, 1);
         kafka_consumer_boot(&reader->consumer, env, CONSUMER, TOPIC);
         reader->consumer.bugs = kafka_bugs(env, KAFKA_CONSUMER_BUGS);
+    } else if (event->kind == SIM_EVENT_COMMAND && event->command == COMMAND_RESET) {
+        reset_offsets(reader, env);
     } else if (event->kind == SIM_EVENT_COMMAND) {
         reader->closes = true;
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == reader->timer) {
@@ -219,14 +276,19 @@ const struct sim_node_kind kafka_consumer_kind = {
     .event = reader_event,
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
-    .setting_count = SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &kafka_consumer_configuration,
     .statistics = 1U << FACT_READ,
     .facts = facts,
     .fact_count = FACTS,
     .bugs = kafka_consumer_bugs,
     .bug_count = KAFKA_CONSUMER_BUGS,
-    KAFKA_CLOSE_COMMAND,
+    .commands =
+        (const char *const[]){[COMMAND_CLOSE] = "close", [COMMAND_RESET] = "reset_to_latest", NULL},
+    .command_summaries =
+        (const char *const[]){"commit offsets and leave the group",
+                              "restart at the end of its partitions, as after "
+                              "kafka-consumer-groups.sh --reset-offsets --to-latest"},
     .streams = true,
     .narrates = true,
     .hears_closing = true,

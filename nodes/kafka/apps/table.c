@@ -36,7 +36,7 @@ enum setting {
     SETTINGS
 };
 
-static const struct sim_setting settings[SETTINGS] = {
+static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS,
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
@@ -44,6 +44,9 @@ static const struct sim_setting settings[SETTINGS] = {
     [READ_MODE] = KAFKA_CHOICE_SETTING("read_mode", STORE_NAMES("local", "log"), 0,
                                        "how reads are served: local, from the records consumed so "
                                        "far; log, after a marker has passed through the topic"),
+    [SETTINGS] = KAFKA_CONNECTION_SETTINGS,
+    KAFKA_PRODUCER_MORE_SETTINGS,
+    KAFKA_CONSUMER_MORE_SETTINGS,
 };
 
 static uint64_t value_of(const struct table *t, uint64_t key)
@@ -165,7 +168,7 @@ const struct sim_node_kind kafka_table_kind = {
     .event = table_event,
     .objects = UINT32_C(1) << SIM_OBJECT_REGISTER,
     .settings = settings,
-    .setting_count = SETTINGS,
+    .setting_count = sizeof settings / sizeof *settings,
     .configuration = &(const struct sim_configuration){.version = "kafka.version",
                                                        .standard = kafka_standard,
                                                        .review = review_table},

@@ -10,7 +10,7 @@
  *     storage.c     flushes, checkpoints, the clean-shutdown marker
  *     retention.c   deletes old segments
  *     insync.c      leaders propose changes of the ISR to the controller
- *     client.c      metadata, offsets and producer ids for clients
+ *     client.c      connections, metadata, offsets and producer ids for clients
  *
  * nodes/kafka/coordinator has its part in groups and transactions. */
 #ifndef NODES_KAFKA_BROKER_BROKER_H
@@ -71,6 +71,7 @@ enum kafka_broker_state {
 enum kafka_broker_timer {
     KAFKA_TIMER_HEARTBEAT,
     KAFKA_TIMER_OBSERVE,
+    KAFKA_TIMER_APPLY,
     KAFKA_TIMER_SHRINK,
     KAFKA_TIMER_ALTER,
     KAFKA_TIMER_CHECKPOINT,
@@ -82,6 +83,8 @@ enum kafka_broker_timer {
     KAFKA_TIMER_PRODUCE_WAITS,
     KAFKA_TIMER_COORDINATOR,
     KAFKA_TIMER_SHUTDOWN,
+    KAFKA_TIMER_EXIT,
+    KAFKA_TIMER_FLUSHER,
     KAFKA_TIMER_FETCHERS, /* One for each broker. */
     KAFKA_BROKER_TIMERS = KAFKA_TIMER_FETCHERS + KAFKA_BROKERS_MAX
 };
@@ -97,9 +100,10 @@ struct kafka_slot {          /* A partition that has a replica here. */
     int32_t asked_epoch;     /* The leader epoch at the time of its last request. */
     uint64_t fetch_after_ns; /* No fetch before this time. */
     struct kafka_replica replica;
-    int64_t unflushed; /* Records, for flush.messages. */
-    uint64_t flush;    /* The last one that flush.messages has demanded. */
-    int64_t told_hw;   /* The last one reported to the checks. */
+    int64_t unflushed;   /* Records, for flush.messages. */
+    uint64_t flush;      /* The last one that flush.messages has demanded. */
+    uint64_t flushed_ns; /* When flush.ms last demanded one. */
+    int64_t told_hw;     /* The last one reported to the checks. */
     kafka_set told_isr;
 };
 
@@ -140,8 +144,6 @@ struct kafka_produce_wait {
     uint64_t deadline_ns;
     uint64_t flush; /* The answer also waits for this one. */
     uint32_t count;
-    bool ordered; /* A Produce whose connection is still open. */
-    bool behind;  /* An earlier one on that connection has no answer yet. */
     struct kafka_produced *parts;
 };
 
@@ -157,15 +159,24 @@ struct kafka_broker {
     int64_t previous_epoch; /* Of the last incarnation if it was shut down cleanly, else -1. */
     uint32_t controller;    /* Place of the active one, as far as known. */
     int32_t quorum_epoch;   /* Of that one. */
-    int32_t next_id;        /* For producers. */
+    bool runs;              /* Its JVM has started. */
+    bool listens;           /* It has been unfenced. */
+    bool told_to_wait;      /* In this controlled shutdown, the controller has answered before. */
+    uint64_t recovered_ns;  /* When its logs are recovered; 0: it has not begun. */
+    bool has_ids;           /* The controller has given it producer ids. */
+    uint64_t ids_due_ns;    /* It does not ask for them again before then. */
+    int32_t next_id;
 
     struct kafka_zk_broker *zk; /* NULL in KRaft mode. */
 
     struct kafka_image image;
     struct kafka_narrator narrator;
-    int64_t observed;       /* The image has all records below this offset, */
-    int32_t observed_epoch; /* and the last one is of this epoch. */
-    bool observing;         /* A fetch of metadata is in flight. */
+    int64_t observed;         /* The image has all records below this offset, */
+    int32_t observed_epoch;   /* and the last one is of this epoch. */
+    bool observing;           /* A fetch of metadata is in flight, */
+    uint64_t asked_ns;        /* since then. */
+    struct kafka_out fetched; /* Owned: records that it has not applied yet. */
+    bool waking;              /* After a pause, it has not asked again yet. */
 
     struct kafka_slot **slots; /* By partition; NULL: no replica here. */
     uint32_t slot_capacity;
@@ -235,8 +246,10 @@ uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_inf
 void kafka_observe(struct kafka_broker *b, struct sim_env *env);
 /* A request has timed out, or a pause is over. */
 void kafka_observe_late(struct kafka_broker *b, struct sim_env *env);
+void kafka_observe_resumed(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
 void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_apply_fetched(struct kafka_broker *b, struct sim_env *env);
 /* Take the role that the image assigns in a partition. */
 void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
 void kafka_topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t number);
@@ -253,8 +266,6 @@ void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event, int error);
 /* Answer the requests whose records are committed, or which have timed out. */
 void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env);
-/* The answers on a node's next connection do not wait for those on the closed one. */
-void kafka_produce_closed(struct kafka_broker *b, uint32_t node);
 
 void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env);
@@ -281,7 +292,11 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
 void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 /* Ask the controller to create an internal topic. */
 void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which);
-int64_t kafka_new_producer_id(struct kafka_broker *b);
+void kafka_greet(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* -1 until the controller has given it ids. */
+int64_t kafka_new_producer_id(struct kafka_broker *b, struct sim_env *env);
+void kafka_ids_allocated(struct kafka_broker *b, struct sim_env *env,
+                         const struct sim_event *event);
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event);
 

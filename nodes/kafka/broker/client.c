@@ -10,11 +10,35 @@
  *     OffsetForLeaderEpoch    number 4 | replica 4 | (partition 4 | leader epoch 4 | epoch 4)...
  *     ...Response             number 4 | (partition 4 | error 4 | epoch 4 | end offset 8)...
  *
- *     InitProducerId          number 4
+ *     InitProducerId          as in group/messages.h; without a transactional id its key is 0
  *     InitProducerIdResponse  number 4 | error 4 | producer id 8 | epoch 4
+ *
+ *     AllocateProducerIds     broker 4 | its epoch 8 (from a broker to the controller)
+ *     ...Response             error 4
  *
  * The number matches an answer to its request. */
 #include "nodes/kafka/broker/broker.h"
+#include "sim/process.h"
+
+#define IDS_BACKOFF_NS (50 * SIM_MS) /* RPCProducerIdManager.RETRY_BACKOFF_MS */
+
+/* A KRaft broker opens its port for clients when it is first unfenced. */
+void kafka_greet(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct node_in in = node_in(event->data, event->size_bytes);
+    uint8_t number[4];
+    sim_put32(number, (uint32_t)kafka_take32(&in));
+    const int32_t serial = kafka_take32(&in);
+    if (!b->zk && !b->listens) {
+        sim_close(env, event->from);
+        return;
+    }
+    if (serial != 0) {
+        kafka_requests_closed(b, env, event->from, serial);
+    }
+    sim_send_as(env, event->from, &kafka_protocol, KAFKA_API_VERSIONS_RESPONSE, number,
+                sizeof number);
+}
 
 void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
@@ -98,11 +122,28 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
     sim_release(env, out.bytes);
 }
 
-/* In Kafka the controller assigns blocks of ids. Here an id contains the broker's epoch, which
- * makes it unique as well. */
-int64_t kafka_new_producer_id(struct kafka_broker *b)
+/* The controller assigns a block of ids when the first one is needed. Here the block has no end,
+ * because an id contains the broker's epoch, which makes it unique. */
+int64_t kafka_new_producer_id(struct kafka_broker *b, struct sim_env *env)
 {
-    return (int64_t)(((uint64_t)b->epoch * 1000000 + (uint64_t)b->next_id++) & INT64_MAX);
+    if (b->epoch >= 0 && (b->has_ids || b->zk)) {
+        return (int64_t)(((uint64_t)b->epoch * 1000000 + (uint64_t)b->next_id++) & INT64_MAX);
+    }
+    if (b->epoch >= 0 && sim_monotonic_ns(env) >= b->ids_due_ns) {
+        uint8_t bytes[12];
+        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+        kafka_put32(&out, (int32_t)b->self);
+        kafka_put64(&out, b->epoch);
+        kafka_ask_controller(b, env, KAFKA_ALLOCATE_PRODUCER_IDS, &out);
+        b->ids_due_ns = sim_monotonic_ns(env) + IDS_BACKOFF_NS;
+    }
+    return -1;
+}
+
+void kafka_ids_allocated(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
+{
+    struct node_in in = node_in(event->data, event->size_bytes);
+    b->has_ids = b->has_ids || (kafka_take32(&in) == KAFKA_NONE && !in.bad);
 }
 
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
@@ -111,16 +152,15 @@ void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
     uint8_t bytes[20];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     struct node_in in = node_in(event->data, event->size_bytes);
-    if (b->epoch < 0) {
-        return; /* The client will retry. */
-    }
-    if (event->size_bytes > 4) {
+    const struct kafka_keyed keyed = kafka_take_keyed(&in);
+    if (keyed.key) {
         kafka_coordinate(b, env, event);
         return;
     }
-    kafka_put32(&out, kafka_take32(&in));
-    kafka_put32(&out, KAFKA_NONE);
-    kafka_put64(&out, kafka_new_producer_id(b));
+    const int64_t id = kafka_new_producer_id(b, env);
+    kafka_put32(&out, keyed.number);
+    kafka_put32(&out, id < 0 ? KAFKA_COORDINATOR_LOAD_IN_PROGRESS : KAFKA_NONE);
+    kafka_put64(&out, id);
     kafka_put32(&out, 0);
     kafka_send(env, event->from, KAFKA_INIT_PRODUCER_ID_RESPONSE, &out);
 }

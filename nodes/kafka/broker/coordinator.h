@@ -50,6 +50,8 @@ void kafka_verified(struct kafka_broker *b, struct sim_env *env, const struct si
 
 /* Handler of Produce and TxnOffsetCommit: passes them on once their transaction is verified. */
 void kafka_verify(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* The connection to a node has ended: the verifications that wait for it fail. */
+void kafka_verification_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
 /* A marker of this producer was appended: verifications under way are out of date. -1: all are. */
 void kafka_verify_again(struct kafka_broker *b, int64_t producer);
 uint32_t kafka_transaction_version(const struct kafka_broker *b, const struct sim_env *env);

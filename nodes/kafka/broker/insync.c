@@ -20,6 +20,10 @@ void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env)
         struct kafka_slot *slot = kafka_slot(b, i);
         if (slot && kafka_shrink_isr(&slot->replica, &around)) {
             b->proposes = true;
+            if (kafka_has_bug(b->bugs, KAFKA_M19_OPTIMISTIC_SHRINK) &&
+                kafka_advance_hw(&slot->replica, &around)) {
+                kafka_touch_watermark(b, env, i);
+            }
         }
     }
     sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK, kafka_ms(env, KAFKA_SET_LAG) / 2);

@@ -3,8 +3,8 @@
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/metadata/elect.h"
 
-#define HASTE_NS (10 * SIM_MS) /* Between heartbeats until it has the metadata, */
-#define RETRY_NS (2 * SIM_S)   /* and between other failed attempts. */
+#define HASTE_NS (10 * SIM_MS)      /* Between heartbeats until it has the metadata. */
+#define SECOND_ASK_NS (50 * SIM_MS) /* Between the first two of a controlled shutdown. */
 
 #define SHUTDOWN_NS (300 * SIM_S) /* The longest wait for approval (BrokerServer.shutdown). */
 
@@ -79,7 +79,21 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
     } else {
         kafka_send_heartbeat(b, env, quorum_leader(b, env), b->epoch, b->observed, b->state);
     }
-    beat_after(b, env, RETRY_NS);
+    beat_after(b, env, kafka_ms(env, KAFKA_SET_HEARTBEAT)); /* If this one fails. */
+}
+
+/* It has the metadata. Its heartbeats ask to stay fenced until it has recovered its logs. */
+static void recover(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    b->recovered_ns = b->recovered_ns ? b->recovered_ns : now_ns + kafka_recovery_ns(b, env);
+    if (now_ns >= b->recovered_ns) {
+        b->state = KAFKA_FENCED;
+        kafka_take_roles(b, env);
+        kafka_heartbeat(b, env);
+    } else if (b->recovered_ns - now_ns < kafka_ms(env, KAFKA_SET_HEARTBEAT)) {
+        beat_after(b, env, b->recovered_ns - now_ns);
+    }
 }
 
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
@@ -93,22 +107,22 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
     if (error || !own || in.bad) {
         return; /* The timer is set. */
     }
+    const uint64_t interval_ns = kafka_ms(env, KAFKA_SET_HEARTBEAT);
     if (b->state == KAFKA_STOPPING) {
         if (may_stop) {
             kafka_stop(b, env);
         } else {
-            beat_after(b, env, 50 * SIM_MS);
+            beat_after(b, env, b->told_to_wait ? interval_ns : SECOND_ASK_NS);
+            b->told_to_wait = true;
         }
     } else if (b->state == KAFKA_STARTING) {
         if (caught_up && b->observed > b->epoch) {
-            b->state = KAFKA_FENCED;
-            kafka_take_roles(b, env);
-            kafka_heartbeat(b, env);
+            recover(b, env);
         } else {
             beat_after(b, env, HASTE_NS);
         }
     } else {
-        const uint64_t interval_ns = kafka_ms(env, KAFKA_SET_HEARTBEAT);
+        b->listens = b->listens || !fenced;
         beat_after(b, env,
                    fenced                     ? HASTE_NS
                    : b->state == KAFKA_FENCED ? kafka_phase(env, interval_ns)

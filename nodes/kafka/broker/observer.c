@@ -2,6 +2,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/kraft/messages.h"
+#include "sim/process.h"
 
 #define TIMEOUT_NS (2 * SIM_S)
 #define BACKOFF_NS (20 * SIM_MS)
@@ -18,6 +19,8 @@ static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t message)
                                                .hw = b->observed};
     kafka_metadata_fetch_send(env, sim_group_member_of(env, group, b->controller), message, &fetch);
     b->observing = true;
+    b->waking = false;
+    b->asked_ns = sim_monotonic_ns(env);
     sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, TIMEOUT_NS);
 }
 
@@ -36,9 +39,23 @@ static void ask_another(struct kafka_broker *b, struct sim_env *env)
 void kafka_observe_late(struct kafka_broker *b, struct sim_env *env)
 {
     if (b->observing) {
+        const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
+        sim_reconnect(env, sim_group_member_of(env, group, b->controller));
         ask_another(b, env);
     }
     kafka_observe(b, env);
+}
+
+/* Its fetch has timed out during the pause. Its other threads serve clients while it connects and
+ * fetches again. */
+void kafka_observe_resumed(struct kafka_broker *b, struct sim_env *env)
+{
+    if (!b->zk && sim_monotonic_ns(env) - b->asked_ns > TIMEOUT_NS) {
+        b->observing = false;
+        b->waking = true;
+        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
+                      kafka_draw_ns(env, KAFKA_SET_RESUME_TIME));
+    }
 }
 
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
@@ -204,12 +221,30 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
     }
 }
 
+/* Another thread applies the records, so brokers change their roles in any order. */
+static void apply_later(struct kafka_broker *b, struct sim_env *env, const struct node_in *in)
+{
+    b->fetched = kafka_message_copy(env, in->at, node_left(in));
+    b->observing = false;
+    sim_timer_cancel(env, b->timers + KAFKA_TIMER_OBSERVE);
+    sim_timer_set(env, b->timers + KAFKA_TIMER_APPLY, kafka_draw_ns(env, KAFKA_SET_APPLY_TIME));
+}
+
+void kafka_apply_fetched(struct kafka_broker *b, struct sim_env *env)
+{
+    struct node_in in = node_in(b->fetched.bytes, b->fetched.size);
+    take_records(b, env, &in);
+    sim_release(env, b->fetched.bytes);
+    b->fetched = (struct kafka_out){0};
+    kafka_observe(b, env);
+}
+
 void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
     const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
     struct node_in in = node_in(event->data, event->size_bytes);
     const struct kafka_metadata_answer answer = kafka_metadata_answer_take(&in);
-    if (in.bad || answer.epoch < b->quorum_epoch ||
+    if (in.bad || b->waking || b->fetched.bytes || answer.epoch < b->quorum_epoch ||
         answer.leader >= (int32_t)sim_group_size_of(env, group)) {
         return;
     }
@@ -227,6 +262,10 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
         if (is_snapshot) {
             in.bad = !kafka_snapshot_is_intact(in); /* Then it is fetched again. */
             (void)kafka_snapshot_id_take(&in);      /* Its newest record says the same. */
+        }
+        if (!is_snapshot && b->state != KAFKA_STARTING && node_left(&in) > 0) {
+            apply_later(b, env, &in);
+            return;
         }
         take_records(b, env, &in);
         ask(b, env,

@@ -8,10 +8,7 @@
  *
  * The leader epoch is that of the acknowledgement, so only a later leader can lose the batch.
  * With acks=0 there is an answer only after an error, and it has no partitions: it stands for the
- * connection that Kafka closes then.
- *
- * A connection gets its answers in the order of its requests. Otherwise a producer could send any
- * number of batches past an unanswered one, and the leader would not recognize its retry. */
+ * connection that Kafka closes then. */
 #include "nodes/kafka/broker/broker.h"
 
 #define PART_BYTES 20
@@ -40,6 +37,7 @@ static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, u
     }
     if (message == KAFKA_PRODUCE) {
         kafka_respond(&b->requests, env, node, KAFKA_PRODUCE_RESPONSE, &out);
+        kafka_answered(b, env, node, number);
     } else {
         kafka_tell_broker(b, env, node, message + 1, &out);
     }
@@ -162,25 +160,6 @@ static bool is_settled(const struct kafka_broker *b, struct kafka_produce_wait *
     return settled;
 }
 
-/* The first waiting request on a node's connection, from index `first` on; NULL: none. */
-static struct kafka_produce_wait *next_in_line(struct kafka_broker *b, uint32_t node,
-                                               uint32_t first)
-{
-    for (uint32_t i = first; i < b->produce_wait_count; i++) {
-        if (b->produce_waits[i].node == node && b->produce_waits[i].ordered) {
-            return &b->produce_waits[i];
-        }
-    }
-    return NULL;
-}
-
-void kafka_produce_closed(struct kafka_broker *b, uint32_t node)
-{
-    for (struct kafka_produce_wait *wait; (wait = next_in_line(b, node, 0));) {
-        wait->ordered = wait->behind = false;
-    }
-}
-
 /* Takes ownership of the parts. */
 static void wait_for_replicas(struct kafka_broker *b, struct sim_env *env,
                               const struct kafka_produce_wait *wait)
@@ -204,12 +183,7 @@ void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->produce_wait_count; i++) {
         struct kafka_produce_wait *wait = &b->produce_waits[i];
-        if (is_settled(b, wait, now_ns >= wait->deadline_ns) && !wait->behind) {
-            struct kafka_produce_wait *next =
-                wait->ordered ? next_in_line(b, wait->node, i + 1) : NULL;
-            if (next) {
-                next->behind = false;
-            }
+        if (is_settled(b, wait, now_ns >= wait->deadline_ns)) {
             answer(b, env, wait->node, wait->message, wait->number, wait->parts, wait->count);
             sim_release(env, wait->parts);
         } else {
@@ -279,9 +253,7 @@ void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
     wait.deadline_ns = sim_monotonic_ns(env) + (uint32_t)kafka_take32(&in) * SIM_MS;
     (void)node_take(&in, 8 + 4); /* The transactional id. */
     const bool waits = take_parts(b, env, &in, acks < 0, error, &wait);
-    wait.ordered = wait.message == KAFKA_PRODUCE && wait.count > 0;
-    wait.behind = wait.ordered && next_in_line(b, wait.node, 0);
-    if (acks != 0 && (waits || wait.behind)) {
+    if (acks != 0 && waits) {
         kafka_touch(b, env, wait.parts[0].partition); /* Checked at the end of this event. */
         wait_for_replicas(b, env, &wait);
         return;

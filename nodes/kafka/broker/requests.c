@@ -18,19 +18,26 @@ struct kafka_connection {
     struct messages requests;
     struct messages responses;
     enum stage stage;
+    int32_t serial;     /* Of a producer's connection. */
+    int32_t awaited;    /* The number of its Produce that has no answer yet; 0: none. */
     uint64_t ticket;    /* Orders the requests within a stage. */
     uint64_t done_ns;   /* When its I/O thread finishes. */
     uint64_t unmute_ns; /* As in Kafka, a change of the quota does not move this. */
-    struct kafka_quota produced;
-    struct kafka_quota consumed;
+    struct kafka_quota quota;
 };
+
+/* NULL: it was never needed. */
+static struct kafka_connection *find(const struct kafka_requests *q, uint32_t node, bool produces)
+{
+    return 2 * node + produces < q->capacity ? &q->connections[2 * node + produces] : NULL;
+}
 
 /* NULL: out of memory. */
 static struct kafka_connection *connection_of(struct kafka_requests *q, struct sim_env *env,
-                                              uint32_t node)
+                                              uint32_t node, bool produces)
 {
-    return node_grow(env, &q->connections, &q->capacity, node, sizeof *q->connections)
-               ? &q->connections[node]
+    return node_grow(env, &q->connections, &q->capacity, 2 * node + 1, sizeof *q->connections)
+               ? find(q, node, produces)
                : NULL;
 }
 
@@ -96,33 +103,36 @@ void kafka_charge(struct kafka_broker *b, struct sim_env *env, uint32_t node, ui
                   uint64_t size_bytes)
 {
     struct kafka_connection *c =
-        sim_setting(env, rate) == KAFKA_UNLIMITED ? NULL : connection_of(&b->requests, env, node);
+        sim_setting(env, rate) == KAFKA_UNLIMITED
+            ? NULL
+            : connection_of(&b->requests, env, node, rate == KAFKA_SET_PRODUCER_RATE);
+    if (c) {
+        use(&c->quota, env, rate, size_bytes);
+    }
     if (c && rate == KAFKA_SET_PRODUCER_RATE) {
-        use(&c->produced, env, rate, size_bytes);
-        c->unmute_ns = sim_add_sat(sim_monotonic_ns(env), overdraft_ns(&c->produced, env, rate));
-    } else if (c) {
-        use(&c->consumed, env, rate, size_bytes);
+        c->unmute_ns = sim_add_sat(sim_monotonic_ns(env), overdraft_ns(&c->quota, env, rate));
     }
 }
 
 bool kafka_is_throttled(const struct kafka_requests *q, const struct sim_env *env, uint32_t node)
 {
-    return node < q->capacity &&
-           overdraft_ns(&q->connections[node].consumed, env, KAFKA_SET_CONSUMER_RATE) > 0;
+    const struct kafka_connection *c = find(q, node, false);
+    return c && c->quota.debt_ns > 0 && overdraft_ns(&c->quota, env, KAFKA_SET_CONSUMER_RATE) > 0;
 }
 
 int32_t kafka_throttle_ms(const struct kafka_requests *q, const struct sim_env *env, uint32_t node)
 {
-    if (node >= q->capacity || q->connections[node].unmute_ns <= sim_monotonic_ns(env)) {
+    const struct kafka_connection *c = find(q, node, true);
+    if (!c || c->unmute_ns <= sim_monotonic_ns(env)) {
         return 0;
     }
-    const uint64_t left_ms = (q->connections[node].unmute_ns - sim_monotonic_ns(env)) / SIM_MS;
+    const uint64_t left_ms = (c->unmute_ns - sim_monotonic_ns(env)) / SIM_MS;
     return left_ms < INT32_MAX ? (int32_t)left_ms : INT32_MAX;
 }
 
-static uint64_t muted_until_ns(const struct kafka_connection *c, uint32_t message)
+static uint64_t muted_until_ns(const struct kafka_connection *c)
 {
-    return message == KAFKA_PRODUCE ? c->unmute_ns : 0;
+    return c->awaited ? SIM_NEVER : c->unmute_ns;
 }
 
 /* ---- Network threads ----------------------------------------------------------------------- */
@@ -150,8 +160,9 @@ static uint64_t thread_bit(const struct sim_env *env, uint32_t node)
 void kafka_respond(struct kafka_requests *q, struct sim_env *env, uint32_t node, uint32_t message,
                    const struct kafka_out *out)
 {
-    if (q->blocked && (q->blocked & thread_bit(env, node)) && node < q->capacity) {
-        push(&q->connections[node].responses, env, message, out->bytes, out->size, out->padding);
+    struct kafka_connection *c = find(q, node, message == KAFKA_PRODUCE_RESPONSE);
+    if (q->blocked && (q->blocked & thread_bit(env, node)) && c) {
+        push(&c->responses, env, message, out->bytes, out->size, out->padding);
     } else {
         kafka_send(env, node, message, out);
     }
@@ -173,16 +184,16 @@ static bool poll_sockets(struct kafka_requests *q, struct sim_env *env)
     bool read = false;
     q->blocked = 0;
     for (uint32_t i = 0; i < q->capacity; i++) {
-        q->blocked |= q->connections[i].stage == READ ? thread_bit(env, i) : 0;
+        q->blocked |= q->connections[i].stage == READ ? thread_bit(env, i / 2) : 0;
     }
     for (uint32_t i = 0; i < q->capacity; i++) {
         struct kafka_connection *c = &q->connections[i];
-        if (q->blocked & thread_bit(env, i)) {
+        if (q->blocked && (q->blocked & thread_bit(env, i / 2))) {
             continue;
         }
-        send_responses(&c->responses, env, i);
+        send_responses(&c->responses, env, i / 2);
         if (c->stage == IN_SOCKET && c->requests.first &&
-            muted_until_ns(c, c->requests.first->kind) <= sim_monotonic_ns(env)) {
+            muted_until_ns(c) <= sim_monotonic_ns(env)) {
             c->stage = READ;
             c->ticket = q->tickets++;
             read = true;
@@ -195,12 +206,22 @@ static bool poll_sockets(struct kafka_requests *q, struct sim_env *env)
 
 static void handle(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    (event->message_kind == KAFKA_PRODUCE ? kafka_verify : kafka_serve)(b, env, event);
+    if (event->message_kind == KAFKA_FETCH) {
+        kafka_serve(b, env, event);
+        return;
+    }
+    struct kafka_connection *c = connection_of(&b->requests, env, event->from, true);
+    struct node_in in = node_in(event->data, event->size_bytes);
+    const int32_t number = kafka_take32(&in);
+    if (c) {
+        c->awaited = kafka_take32(&in) != 0 ? number : 0; /* With acks=0 there is no answer. */
+        kafka_verify(b, env, event);
+    }
 }
 
-static void finish(struct kafka_broker *b, struct sim_env *env, uint32_t node)
+static void finish(struct kafka_broker *b, struct sim_env *env, uint32_t index)
 {
-    struct kafka_connection *c = &b->requests.connections[node];
+    struct kafka_connection *c = &b->requests.connections[index];
     struct message *m = c->requests.first;
     c->requests.first = m->next;
     c->stage = IN_SOCKET;
@@ -209,7 +230,7 @@ static void finish(struct kafka_broker *b, struct sim_env *env, uint32_t node)
            &(struct sim_event){.kind = SIM_EVENT_MESSAGE,
                                .protocol = &kafka_protocol,
                                .message_kind = m->kind,
-                               .from = node,
+                               .from = index / 2,
                                .data = m->bytes,
                                .size_bytes = m->content.size});
     sim_release(env, m);
@@ -254,8 +275,7 @@ static uint64_t next_wake_ns(const struct kafka_requests *q, uint64_t now_ns)
     for (uint32_t i = 0; i < q->capacity; i++) {
         const struct kafka_connection *c = &q->connections[i];
         if (c->requests.first) {
-            const uint64_t at_ns =
-                c->stage == HANDLED ? c->done_ns : muted_until_ns(c, c->requests.first->kind);
+            const uint64_t at_ns = c->stage == HANDLED ? c->done_ns : muted_until_ns(c);
             wake_ns = at_ns > now_ns && at_ns < wake_ns ? at_ns : wake_ns;
         }
     }
@@ -305,16 +325,46 @@ void kafka_visit_queued(const struct kafka_requests *q, kafka_queued_fn visit, v
 void kafka_admit(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
     struct kafka_requests *q = &b->requests;
-    struct kafka_connection *c = event->from < q->capacity ? &q->connections[event->from] : NULL;
-    const bool held =
-        c && (c->requests.first || muted_until_ns(c, event->message_kind) > sim_monotonic_ns(env));
+    const bool produces = event->message_kind == KAFKA_PRODUCE;
+    struct kafka_connection *c = find(q, event->from, produces);
+    const bool held = c && (c->requests.first || c->awaited ||
+                            (c->unmute_ns > 0 && c->unmute_ns > sim_monotonic_ns(env)));
     if (!held && sim_setting(env, KAFKA_SET_HANDLER_TIME) == 0) {
         handle(b, env, event);
         return;
     }
-    c = connection_of(q, env, event->from);
+    c = connection_of(q, env, event->from, produces);
     if (c) {
         push(&c->requests, env, event->message_kind, event->data, event->size_bytes, 0);
+    }
+    if (c && !c->awaited) {
         kafka_run_requests(b, env);
     }
+}
+
+void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, int32_t number)
+{
+    struct kafka_connection *c = find(&b->requests, node, true);
+    if (c && c->awaited == number) {
+        c->awaited = 0;
+        if (c->requests.first) {
+            sim_timer_set(env, b->timers + KAFKA_TIMER_REQUESTS, 0);
+        }
+    }
+}
+
+void kafka_requests_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node,
+                           int32_t serial)
+{
+    struct kafka_connection *c = connection_of(&b->requests, env, node, true);
+    if (!c || (serial != 0 && serial == c->serial)) {
+        return;
+    }
+    while (c->awaited && c->requests.first) {
+        struct message *m = c->requests.first;
+        c->requests.first = m->next;
+        sim_release(env, m);
+    }
+    c->awaited = 0;
+    c->serial = serial;
 }

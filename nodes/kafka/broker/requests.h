@@ -2,12 +2,13 @@
  *
  *     socket --network thread--> queue (queued.max.requests) --> one of num.io.threads
  *
- * Produce and Fetch requests, also those of followers, take this way one at a time for each sender,
- * and occupy an I/O thread for request.handler.time.us. A network thread reads a request from each
- * of its connections, and blocks until the queue has taken them all; meanwhile it sends no
- * responses. A producer over its quota is muted: its requests stay in the socket until its average
- * rate is back at the quota, and responses tell it how long. A consumer gets empty responses
- * instead. With the defaults nothing waits. */
+ * Produce and Fetch requests, also those of followers, take this way one at a time for each
+ * connection, and occupy an I/O thread for request.handler.time.us. The next Produce stays in the
+ * socket until the last one is answered, however long that waits for replicas. A network thread
+ * reads a request from each of its connections, and blocks until the queue has taken them all;
+ * meanwhile it sends no responses. A producer over its quota is muted: its requests stay in the
+ * socket until its average rate is back at the quota, and responses tell it how long. A consumer
+ * gets empty responses instead. */
 #ifndef NODES_KAFKA_BROKER_REQUESTS_H
 #define NODES_KAFKA_BROKER_REQUESTS_H
 
@@ -23,7 +24,7 @@ struct kafka_quota {  /* A token bucket. Full if zeroed. */
 };
 
 struct kafka_requests {
-    struct kafka_connection *connections; /* By the sender's node number. */
+    struct kafka_connection *connections; /* Two for each node: to produce, and to fetch. */
     uint32_t capacity;
     uint32_t queued;          /* Requests in the queue. */
     uint32_t busy;            /* I/O threads. */
@@ -50,6 +51,12 @@ void kafka_admit(struct kafka_broker *b, struct sim_env *env, const struct sim_e
 /* Send the response to such a request, now or when its network thread is no longer blocked. */
 void kafka_respond(struct kafka_requests *q, struct sim_env *env, uint32_t node, uint32_t message,
                    const struct kafka_out *out);
+/* A Produce is answered, so its connection can be read again. */
+void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, int32_t number);
+/* A producer's connection has ended; the next one has `serial`, or is unknown (0). If an answer was
+ * open, the requests behind it are never read. */
+void kafka_requests_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node,
+                           int32_t serial);
 /* For checks: visit each batch of the Produce requests that have arrived and are not handled yet.
  */
 typedef void (*kafka_queued_fn)(void *context, uint32_t partition, const struct kafka_batch *batch);

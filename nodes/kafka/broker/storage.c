@@ -1,5 +1,6 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/log/checkpoint.h"
+#include "sim/process.h"
 
 #define DIRTY_CHUNKS 16 /* Linux writes vm.dirty_bytes back in this many flushes. */
 
@@ -38,16 +39,33 @@ static void flush(struct kafka_storage *s, struct sim_env *env)
     sim_disk_sync(env, ++s->flushes);
 }
 
-static SIM_RARE void write_back_in(struct kafka_broker *b, struct sim_env *env, uint64_t delay_ns)
-{
-    b->storage.writeback_ns = sim_monotonic_ns(env) + delay_ns;
-    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK, delay_ns);
-}
-
 void kafka_write_back(struct kafka_broker *b, struct sim_env *env)
 {
     flush(&b->storage, env);
-    write_back_in(b, env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10);
+    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10);
+}
+
+void kafka_flush_by_time(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    bool due = false;
+    for (uint32_t i = 0; i < b->image.partition_count; i++) {
+        struct kafka_slot *slot = kafka_slot(b, i);
+        if (slot && slot->unflushed > 0 &&
+            (int64_t)((now_ns - slot->flushed_ns) / SIM_MS) >=
+                kafka_log_config(b, env, i, KAFKA_CONFIG_FLUSH_MS, KAFKA_SET_FLUSH_MS)) {
+            slot->unflushed = 0;
+            slot->flushed_ns = now_ns;
+            due = true;
+        }
+    }
+    if (due) {
+        flush(&b->storage, env);
+    }
+    if (sim_setting(env, KAFKA_SET_FLUSH_SCHEDULER) < KAFKA_UNLIMITED) {
+        sim_timer_set(env, b->timers + KAFKA_TIMER_FLUSHER,
+                      kafka_ms(env, KAFKA_SET_FLUSH_SCHEDULER));
+    }
 }
 
 __attribute__((flatten)) bool kafka_store(struct kafka_broker *b, struct sim_env *env,
@@ -71,12 +89,6 @@ __attribute__((flatten)) bool kafka_store(struct kafka_broker *b, struct sim_env
         slot->unflushed = 0;
         slot->flush = s->flushes + 1;
         s->must_flush = true;
-    }
-    const int64_t flush_ms =
-        kafka_log_config(b, env, r->partition, KAFKA_CONFIG_FLUSH_MS, KAFKA_SET_FLUSH_MS);
-    if (flush_ms < KAFKA_UNLIMITED &&
-        sim_monotonic_ns(env) + (uint64_t)flush_ms * SIM_MS < s->writeback_ns) {
-        write_back_in(b, env, (uint64_t)flush_ms * SIM_MS);
     }
     return true;
 }
@@ -137,6 +149,7 @@ struct kafka_slot *kafka_open_slot(struct kafka_broker *b, struct sim_env *env, 
     if (slot) {
         struct kafka_log *log = &slot->replica.log;
         b->slots[partition] = slot;
+        slot->flushed_ns = sim_monotonic_ns(env);
         kafka_replica_init(&slot->replica, partition);
         kafka_log_load(log, env, KAFKA_FILE_LOGS + KAFKA_LOG_FILES * partition);
         log->hw = saved_watermark(env, partition);
@@ -168,15 +181,40 @@ void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
     /* The marker may stay: once the broker has registered again, its epoch no longer matches. */
     b->previous_epoch =
         marked && has_watermarks && are_logs_intact(env) ? kafka_take64(&marker) : -1;
-    write_back_in(b, env, kafka_phase(env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+    sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK,
+                  kafka_phase(env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+    /* In a broker that begins with the run, the scheduler is past its first delay. */
+    const bool scheduled =
+        sim_run_begins(env) && sim_setting(env, KAFKA_SET_FLUSH_SCHEDULER) < KAFKA_UNLIMITED;
+    sim_timer_set(env, b->timers + KAFKA_TIMER_FLUSHER,
+                  scheduled ? kafka_phase(env, kafka_ms(env, KAFKA_SET_FLUSH_SCHEDULER))
+                            : kafka_ms(env, KAFKA_SET_TASK_DELAY));
     sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
     sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
                   kafka_phase(env, kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL)));
 }
 
+/* Kafka flushes a segment when it begins the next, so only the last one needs a check. */
+uint64_t kafka_recovery_ns(struct kafka_broker *b, struct sim_env *env)
+{
+    uint64_t size_bytes = 0;
+    for (uint32_t i = 0; b->previous_epoch < 0 && i < b->image.partition_count; i++) {
+        const bool own =
+            kafka_partition_replicas(&b->image.partitions[i]) & kafka_bit((int32_t)b->self);
+        const struct kafka_slot *slot = own ? kafka_open_slot(b, env, i) : NULL;
+        if (slot) {
+            size_bytes += slot->replica.log.size_bytes %
+                          (uint64_t)kafka_log_config(b, env, i, KAFKA_CONFIG_SEGMENT_BYTES,
+                                                     KAFKA_SET_SEGMENT_BYTES);
+        }
+    }
+    return sim_muldiv64(size_bytes, SIM_S, (uint64_t)sim_setting(env, KAFKA_SET_RECOVERY_RATE));
+}
+
 void kafka_stop(struct kafka_broker *b, struct sim_env *env)
 {
     b->state = KAFKA_STOPPED;
+    sim_close(env, SIM_NOBODY);
     kafka_save_watermarks(b, env);
     flush(&b->storage, env);
 }
@@ -192,7 +230,7 @@ void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim
         kafka_settle_produces(b, env);
         kafka_resume_fetchers(b, env);
     } else if (s->marked) {
-        sim_exit(env);
+        sim_timer_set(env, b->timers + KAFKA_TIMER_EXIT, kafka_draw_ns(env, KAFKA_SET_STOP_TIME));
     } else if (s->flushed == s->flushes) { /* The marker promises that the logs are durable. */
         s->marked = true;
         write_marker(b, env);

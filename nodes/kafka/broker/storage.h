@@ -15,7 +15,6 @@ struct kafka_slot;
 struct kafka_storage {
     uint64_t flushes;                 /* Begun so far. Each has its number as its token. */
     uint64_t flushed;                 /* The last one that is done. */
-    uint64_t writeback_ns;            /* When the next periodic one begins. */
     uint64_t dirty_bytes;             /* Stored since the last one began. */
     bool must_flush;                  /* A log has reached its flush.messages. */
     bool marked;                      /* The clean-shutdown marker is written. */
@@ -41,6 +40,10 @@ void kafka_confirm_start(struct kafka_broker *b, struct sim_env *env, struct kaf
 /* Called after the appends of a request, which must wait until `flushed` reaches the result. */
 uint64_t kafka_flush_stored(struct kafka_broker *b, struct sim_env *env);
 void kafka_write_back(struct kafka_broker *b, struct sim_env *env);
+/* Flush the logs whose flush.ms is over. */
+void kafka_flush_by_time(struct kafka_broker *b, struct sim_env *env);
+/* How long it takes to check the logs that the metadata assigns; 0 after a clean shutdown. */
+uint64_t kafka_recovery_ns(struct kafka_broker *b, struct sim_env *env);
 void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
 /* Stop serving, flush the logs, write the clean-shutdown marker, and end the process. */

@@ -35,6 +35,7 @@ static struct kafka_account total_of(struct sim_checker *checker)
         sum.lag += a->lag;
         sum.lag_stable += a->lag_stable;
         sum.overtaken += a->overtaken;
+        kafka_raise(&sum.partition_lag_max, a->partition_lag_max);
         kafka_raise(&sum.ack_max_ns, a->ack_max_ns);
         kafka_raise(&sum.join_max_ns, a->join_max_ns);
         kafka_raise(&sum.read_gap_ns, a->read_gap_ns);
@@ -141,7 +142,8 @@ enum {
     READ_GAP,
     DELAY_MAX,
     DELAY_MEAN,
-    MISSED
+    MISSED,
+    PARTITION_LAG
 };
 static const struct sim_figure read_figures[] = {
     [PROCESSED] = {"processed", "distinct offsets that the applications processed", false},
@@ -166,7 +168,9 @@ static const struct sim_figure read_figures[] = {
                     true},
     [MISSED] = {"missed",
                 "records missed because they precede the first record that a group processed",
-                false}};
+                false},
+    [PARTITION_LAG] = {"partition_lag_max", "the largest lag of a single partition at the end",
+                       false}};
 
 static bool covers_topics(const struct kafka_group *g, const struct kafka_topic_list *topics)
 {
@@ -243,6 +247,7 @@ static void skipped_finish(void *state, struct sim_checker *checker)
     sim_checker_figure(checker, DELAY_MAX, sum.polled ? sum.delay_max_ns : SIM_UNMEASURED);
     sim_checker_figure(checker, DELAY_MEAN,
                        sum.polled ? sum.delay_sum_us / sum.polled * 1000 : SIM_UNMEASURED);
+    sim_checker_figure(checker, PARTITION_LAG, started ? sum.partition_lag_max : SIM_UNMEASURED);
     sim_checker_figure(checker, MISSED, sum.missed);
 }
 

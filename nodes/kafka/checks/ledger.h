@@ -51,7 +51,7 @@ struct kafka_account {
     uint64_t group;                 /* That of its consumer. */
     struct kafka_observation start; /* The first of its consumer; zeroed if there was none. */
     uint64_t start_ns;
-    uint64_t rebalances, processed, done_again, lag, lag_stable, overtaken;
+    uint64_t rebalances, processed, done_again, lag, lag_stable, partition_lag_max, overtaken;
     uint64_t polled, delay_sum_us, missed;
     uint64_t joining_ns; /* Since when it has no assignment, plus 1; 0: it has one. */
     uint64_t join_max_ns, read_gap_ns, delay_max_ns;

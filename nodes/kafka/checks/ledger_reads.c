@@ -240,6 +240,9 @@ static void note_of_partition(struct kafka_ledger *l, uint32_t node,
     case KAFKA_SAW_RESET:
         note_reset(share, o->error);
         break;
+    case KAFKA_SAW_SKIP:
+        share->reason = ", because an operator has reset the offsets";
+        break;
     case KAFKA_SAW_ASSIGNMENT:
         judge_owner(l, node, share, o);
         break;
@@ -410,7 +413,10 @@ static void judge_share(struct kafka_ledger *l, struct kafka_share *share)
     measure_gap(l, share, first_unread_ns(l, share, log));
     if (log->leader) {
         const int64_t stable = kafka_log_stable(&log->leader->log);
-        account->lag += log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
+        const uint64_t lag =
+            log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
+        account->lag += lag;
+        kafka_raise(&account->partition_lag_max, lag);
         account->lag_stable += stable > done ? (uint64_t)(stable - done) : 0;
     }
     if (first_due(share) >= 0 || (account->group && share->read_end == 0)) {

@@ -1,33 +1,6 @@
 /* Records wait in a queue of batches for each partition, until they are reported or expire. */
 #include "nodes/kafka/client/producer_internal.h"
 
-static bool has_leader(const struct kafka_routes *routes, uint32_t topic, uint32_t partition)
-{
-    return routes->list[kafka_routes_index(routes, topic, partition)].leader >= 0;
-}
-
-/* A random partition that has a leader; `chosen` if there is none. */
-static SIM_RARE uint32_t any_available(const struct kafka_routes *routes, struct sim_env *env,
-                                       uint32_t topic, uint32_t chosen)
-{
-    for (uint32_t i = 0, found = 0; i < routes->known[topic].partitions; i++) {
-        if (has_leader(routes, topic, i) && sim_random_between(env, 0, found++) == 0) {
-            chosen = i;
-        }
-    }
-    return chosen;
-}
-
-static void choose_sticky(struct kafka_producer *p, struct sim_env *env, uint32_t topic)
-{
-    const uint32_t count = p->routes.known[topic].partitions;
-    uint32_t partition = (uint32_t)sim_random_between(env, 0, count - 1);
-    if (!has_leader(&p->routes, topic, partition)) {
-        partition = any_available(&p->routes, env, topic, partition);
-    }
-    p->sticky[topic] = (struct kafka_sticky){partition, 0};
-}
-
 /* Give each partition that the last metadata has added a lane. */
 void kafka_producer_know_topics(struct kafka_producer *p, struct sim_env *env)
 {
@@ -42,44 +15,9 @@ void kafka_producer_know_topics(struct kafka_producer *p, struct sim_env *env)
     p->lanes = p->busy && p->sticky
                    ? kafka_extend(env, p->lanes, old * sizeof *p->lanes, count * sizeof *p->lanes)
                    : NULL;
-    for (uint32_t t = 0; p->lanes && old == 0 && t < p->routes.topic_count; t++) {
-        choose_sticky(p, env, t);
-    }
     for (uint32_t i = old; i < lane_count(p); i++) {
         p->lanes[i].last_acked = -1;
     }
-}
-
-int32_t kafka_murmur2(const uint8_t *bytes, uint32_t size)
-{
-    const uint32_t m = 0x5bd1e995;
-    uint32_t h = 0x9747b28c ^ size;
-    uint32_t i = 0;
-    for (; size - i >= 4; i += 4) {
-        uint32_t k = sim_get32(bytes + i) * m;
-        k = (k ^ k >> 24) * m;
-        h = h * m ^ k;
-    }
-    if (i < size) {
-        uint32_t tail = 0;
-        for (uint32_t j = i; j < size; j++) {
-            tail |= (uint32_t)bytes[j] << 8 * (j - i);
-        }
-        h = (h ^ tail) * m;
-    }
-    h = (h ^ h >> 13) * m;
-    return (int32_t)(h ^ h >> 15);
-}
-
-static uint32_t lane_of(const struct kafka_producer *p, uint32_t topic, uint64_t key)
-{
-    if (key == KAFKA_NO_KEY) {
-        return kafka_routes_index(&p->routes, topic, p->sticky[topic].partition);
-    }
-    uint8_t bytes[8];
-    sim_put64(bytes, key);
-    const uint32_t hash = (uint32_t)kafka_murmur2(bytes, sizeof bytes) & INT32_MAX;
-    return kafka_routes_index(&p->routes, topic, hash % p->routes.known[topic].partitions);
 }
 
 /* The wall time, to Kafka's precision of a millisecond. The checks tell batches apart by it, so the
@@ -119,8 +57,7 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
                                    .what = KAFKA_SAW_BATCH,
                                    .partition = kafka_partition_at(&p->routes.topics, partition)});
         kafka_producer_wake_at(p, env, batch->due_ns);
-        kafka_producer_expire_at(
-            p, env, batch->created_ns + setting_ns(p, env, KAFKA_PRODUCER_DELIVERY_TIMEOUT));
+        kafka_producer_expire_at(p, env, expiry_ns(p, env, batch));
     }
     return batch;
 }
@@ -134,10 +71,16 @@ static bool fits(uint32_t count, uint32_t size_bytes, int64_t limit)
 }
 
 /* A batch that has been sent once takes no more records, or its sequence numbers would be wrong. */
-static bool takes_more(const struct kafka_pending *batch, uint32_t size_bytes, int64_t limit)
+bool kafka_producer_takes_more(const struct kafka_producer *p, const struct sim_env *env,
+                               const struct kafka_pending *batch, uint32_t size_bytes)
 {
     return batch && batch->attempts == 0 && batch->count < KAFKA_BATCH_RECORDS &&
-           fits(batch->count + 1, batch->size_bytes + size_bytes, limit);
+           fits(batch->count + 1, batch->size_bytes + size_bytes,
+                setting(p, env, KAFKA_PRODUCER_BATCH_SIZE)) &&
+           (!is_librdkafka(p) ||
+            (batch->count < more_setting(p, env, KAFKA_PRODUCER_BATCH_RECORDS) &&
+             fits(batch->count + 1, batch->size_bytes + size_bytes,
+                  setting(p, env, KAFKA_PRODUCER_REQUEST_SIZE))));
 }
 
 /* A full batch does not linger. */
@@ -149,11 +92,36 @@ static void close_batch(struct kafka_producer *p, struct sim_env *env, struct ka
     }
 }
 
-/* Is the application to go on waiting for room in the buffer? */
+/* The Java client takes this much from buffer.memory for each batch, however little it holds. */
+static uint32_t reservation(const struct kafka_producer *p, const struct sim_env *env,
+                            uint32_t size_bytes)
+{
+    const int64_t limit = setting(p, env, KAFKA_PRODUCER_BATCH_SIZE);
+    return size_bytes > limit ? size_bytes : (uint32_t)limit;
+}
+
+/* Is there no room for a record? `opens`: it needs a new batch. */
+static bool is_full(const struct kafka_producer *p, const struct sim_env *env, uint32_t size_bytes,
+                    bool opens)
+{
+    if (!is_librdkafka(p)) {
+        return opens && p->reserved_bytes + reservation(p, env, size_bytes) >
+                            (uint64_t)setting(p, env, KAFKA_PRODUCER_BUFFER);
+    }
+    const uint64_t most = (uint64_t)more_setting(p, env, KAFKA_PRODUCER_QUEUE_RECORDS);
+    return (most > 0 && p->buffered_records >= most) ||
+           p->buffered_bytes + size_bytes >
+               1024 * (uint64_t)more_setting(p, env, KAFKA_PRODUCER_QUEUE_KBYTES);
+}
+
+/* Is the application to go on waiting for room in the buffer? Meanwhile no batch lingers. */
 static SIM_RARE bool blocks(struct kafka_producer *p, struct sim_env *env)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
-    p->blocked_ns = p->blocked_ns ? p->blocked_ns : now_ns + 1;
+    if (!p->blocked_ns) {
+        p->blocked_ns = now_ns + 1;
+        kafka_producer_wake_at(p, env, 0);
+    }
     const uint64_t until_ns = p->blocked_ns - 1 + setting_ns(p, env, KAFKA_PRODUCER_BLOCK);
     kafka_producer_wake_at(p, env, until_ns);
     return now_ns < until_ns;
@@ -163,34 +131,36 @@ static SIM_RARE bool blocks(struct kafka_producer *p, struct sim_env *env)
 static SIM_RARE void reject(struct kafka_producer *p, struct sim_env *env,
                             struct kafka_pending *batch, bool too_large)
 {
+    static const int errors[2][2] = {{KAFKA_BUFFER_EXHAUSTED, KAFKA_RECORD_TOO_LARGE},
+                                     {KAFKA_RD_QUEUE_FULL, KAFKA_RD_MSG_SIZE_TOO_LARGE}};
     if (too_large) {
         kafka_producer_observe(p, env, batch,
                                (struct kafka_observation){.what = KAFKA_SAW_REFUSAL});
     }
-    batch->exception = too_large ? "RecordTooLargeException (max.request.size)"
-                                 : "BufferExhaustedException (max.block.ms)";
-    kafka_producer_finish(p, env, batch,
-                          too_large ? KAFKA_MESSAGE_TOO_LARGE : KAFKA_REQUEST_TIMED_OUT);
+    kafka_producer_finish(p, env, batch, errors[is_librdkafka(p)][too_large]);
 }
 
 bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint32_t topic,
                          uint64_t key, uint64_t value, uint32_t size_bytes)
 {
-    const int64_t limit = setting(p, env, KAFKA_PRODUCER_BATCH_SIZE);
-    const bool full =
-        p->buffered_bytes + size_bytes > (uint64_t)setting(p, env, KAFKA_PRODUCER_BUFFER);
     assert(size_bytes > 0);
-    if (!p->lanes || (p->transactional && (p->phase != KAFKA_PRODUCER_OPEN || p->error)) ||
-        (full && blocks(p, env))) {
+    if (!p->lanes || (p->transactional && (p->phase != KAFKA_PRODUCER_OPEN || p->error))) {
+        return false;
+    }
+    topic %= p->routes.topic_count;
+    const uint32_t partition = kafka_producer_partition(p, env, topic, key, size_bytes);
+    struct kafka_pending *batch = p->lanes[partition].last;
+    const bool too_large = !fits(1, size_bytes, setting(p, env, KAFKA_PRODUCER_REQUEST_SIZE));
+    const bool opens = !kafka_producer_takes_more(p, env, batch, size_bytes);
+    const bool full = !too_large && is_full(p, env, size_bytes, opens);
+    if (full && !is_librdkafka(p) && blocks(p, env)) {
         return false;
     }
     p->blocked_ns = 0;
-    topic %= p->routes.topic_count;
-    const uint32_t partition = lane_of(p, topic, key);
-    struct kafka_pending *batch = p->lanes[partition].last;
-    const bool too_large = !fits(1, size_bytes, setting(p, env, KAFKA_PRODUCER_REQUEST_SIZE));
-    if (too_large || full || !takes_more(batch, size_bytes, limit)) {
+    if (opens) {
         close_batch(p, env, batch);
+    }
+    if (too_large || full || opens) {
         batch = new_batch(p, env, partition);
     } else if (sim_monotonic_ns(env) > batch->created_ns) {
         batch->spread_ns = sim_monotonic_ns(env) - batch->created_ns;
@@ -199,17 +169,20 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint32_t
         return false;
     }
     sim_put64(batch->values + 8 * (size_t)batch->count++, value);
-    if (size_bytes >= limit) {
+    if (size_bytes >= setting(p, env, KAFKA_PRODUCER_BATCH_SIZE)) {
         close_batch(p, env, batch);
+    }
+    if (batch->count == 1) {
+        batch->reserved_bytes = reservation(p, env, size_bytes);
+        p->reserved_bytes += batch->reserved_bytes;
     }
     batch->size_bytes += size_bytes;
     p->buffered_bytes += size_bytes;
+    p->buffered_records++;
     if (too_large || full) {
         reject(p, env, batch, too_large);
-    }
-    p->sticky[topic].size_bytes += key == KAFKA_NO_KEY ? size_bytes : 0;
-    if (p->sticky[topic].size_bytes >= limit) {
-        choose_sticky(p, env, topic);
+    } else if (key == KAFKA_NO_KEY) {
+        kafka_producer_stick(p, topic, batch, size_bytes);
     }
     return true;
 }
@@ -229,6 +202,7 @@ void kafka_producer_split(struct kafka_producer *p, struct sim_env *env,
     batch->count = kept;
     batch->next = rest;
     rest->values = values;
+    rest->reserved_bytes = 0;
     rest->count -= kept;
     rest->capacity = rest->count;
     rest->size_bytes -= batch->size_bytes;
@@ -255,6 +229,8 @@ void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
     lane->last = lane->last == batch ? before : lane->last;
     p->busy[batch->partition / 64] &= ~((uint64_t)!lane->first << batch->partition % 64);
     p->buffered_bytes -= batch->size_bytes;
+    p->buffered_records -= batch->count;
+    p->reserved_bytes -= batch->reserved_bytes;
     batch->error = error;
     batch->in_doubt = error && (batch->in_doubt || batch->request);
     lane->unresolved = lane->unresolved || (error && batch->sequence >= 0);
@@ -295,18 +271,17 @@ bool kafka_producer_report(struct kafka_producer *p, struct sim_env *env,
 /* delivery.timeout.ms counts from the first record, in the queue or in flight. */
 void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env)
 {
-    const uint64_t limit_ns = setting_ns(p, env, KAFKA_PRODUCER_DELIVERY_TIMEOUT);
     const uint64_t now_ns = sim_monotonic_ns(env);
     for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         struct kafka_pending *batch = p->lanes[i].first;
-        while (batch && batch->created_ns + limit_ns <= now_ns) {
+        while (batch && expiry_ns(p, env, batch) <= now_ns) {
             struct kafka_pending *next = batch->next;
-            batch->exception = "TimeoutException (delivery.timeout.ms)";
-            kafka_producer_finish(p, env, batch, KAFKA_REQUEST_TIMED_OUT);
+            kafka_producer_finish(p, env, batch,
+                                  is_librdkafka(p) ? KAFKA_RD_MSG_TIMED_OUT : KAFKA_EXPIRED);
             batch = next;
         }
         if (batch) {
-            kafka_producer_expire_at(p, env, batch->created_ns + limit_ns);
+            kafka_producer_expire_at(p, env, expiry_ns(p, env, batch));
         }
     }
 }

@@ -1,26 +1,27 @@
 #include "nodes/kafka/client/channel.h"
 #include "nodes/kafka/metadata/image.h"
 
-#define FIND_NS SIM_S         /* Without an answer, another broker is asked after this. */
 #define SOON_NS (20 * SIM_MS) /* The previous transaction is only waiting for its markers. */
 
-void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env, const char *name,
-                        bool of_transactions)
+void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env,
+                        struct kafka_connections *connections, const char *name,
+                        enum kafka_channel_goal goal)
 {
-    *c = (struct kafka_channel){.key = *name ? sim_hash_name(name) : 0,
+    *c = (struct kafka_channel){.connections = connections,
+                                .key = *name ? sim_hash_name(name) : 0,
                                 .hash = kafka_java_hash(name),
-                                .of_transactions = of_transactions,
+                                .goal = goal,
                                 .timer = sim_timers(env, 1),
                                 .coordinator = SIM_NOBODY};
     c->number = kafka_first_request(env);
 }
 
-static void send_to(struct kafka_channel *c, struct sim_env *env, uint32_t node, uint32_t message,
+static void send_to(struct kafka_channel *c, struct sim_env *env, uint32_t link, uint32_t message,
                     struct kafka_keyed keyed, const struct kafka_out *more)
 {
     struct kafka_out out = kafka_message_new(env, KAFKA_KEYED_BYTES + (more ? more->size : 0));
     c->state = KAFKA_CHANNEL_ASKS;
-    c->asked = node;
+    c->asked = link;
     c->message = message;
     keyed.number = ++c->number;
     keyed.key = c->key;
@@ -30,31 +31,45 @@ static void send_to(struct kafka_channel *c, struct sim_env *env, uint32_t node,
         kafka_put_bytes(&out, more->bytes, more->size);
     }
     if (out.bytes) {
-        kafka_send(env, node, message, &out);
+        kafka_send(env, kafka_link_node(c->connections, env, link), message, &out);
         sim_release(env, out.bytes);
+    }
+}
+
+static void find_coordinator(struct kafka_channel *c, struct sim_env *env)
+{
+    const uint32_t any = kafka_connect_any(c->connections, env);
+    if (c->goal == KAFKA_TO_ANY_BROKER) {
+        c->coordinator = any;
+    } else if (any != SIM_NOBODY) {
+        uint8_t bytes[4];
+        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+        kafka_put32(&out, c->goal == KAFKA_TO_TRANSACTIONS);
+        send_to(c, env, any, KAFKA_FIND_COORDINATOR, (struct kafka_keyed){0}, &out);
+        sim_timer_set(env, c->timer, kafka_timeout_ns(c->connections, env));
     }
 }
 
 bool kafka_channel_ready(struct kafka_channel *c, struct sim_env *env)
 {
     if (c->state == KAFKA_CHANNEL_IDLE && c->coordinator == SIM_NOBODY) {
-        uint8_t bytes[4];
-        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
-        const uint32_t brokers = (uint32_t)sim_setting(env, KAFKA_CLIENT_SERVERS);
-        const uint32_t any =
-            (uint32_t)sim_random_between(env, 0, sim_group_size_of(env, brokers) - 1);
-        kafka_put32(&out, c->of_transactions);
-        send_to(c, env, sim_group_member_of(env, brokers, any), KAFKA_FIND_COORDINATOR,
-                (struct kafka_keyed){0}, &out);
-        sim_timer_set(env, c->timer, FIND_NS);
+        find_coordinator(c, env);
     }
-    return c->state == KAFKA_CHANNEL_IDLE;
+    if (c->state != KAFKA_CHANNEL_IDLE || c->coordinator == SIM_NOBODY) {
+        return false;
+    }
+    const bool ready = kafka_connect(c->connections, env, c->coordinator);
+    if (c->connections->links[c->coordinator].state == KAFKA_LINK_DOWN) {
+        c->coordinator = SIM_NOBODY; /* It may move while the connection backs off. */
+        kafka_channel_pause(c, env);
+    }
+    return ready;
 }
 
 void kafka_channel_send(struct kafka_channel *c, struct sim_env *env, uint32_t message, int64_t id,
                         int32_t epoch, const struct kafka_out *more, uint64_t least_ns)
 {
-    const uint64_t timeout_ns = kafka_ms(env, KAFKA_CLIENT_REQUEST_TIMEOUT);
+    const uint64_t timeout_ns = kafka_timeout_ns(c->connections, env);
     assert(c->state == KAFKA_CHANNEL_IDLE);
     send_to(c, env, c->coordinator, message, (struct kafka_keyed){.id = id, .epoch = epoch}, more);
     sim_timer_set(env, c->timer, timeout_ns > least_ns ? timeout_ns : least_ns);
@@ -81,7 +96,7 @@ static bool is_final(struct kafka_channel *c, struct sim_env *env, int error, st
     const bool moved = error == KAFKA_NOT_COORDINATOR || error == KAFKA_COORDINATOR_NOT_AVAILABLE;
     if (moved || error == KAFKA_COORDINATOR_LOAD_IN_PROGRESS ||
         error == KAFKA_CONCURRENT_TRANSACTIONS || error == KAFKA_UNSTABLE_OFFSET_COMMIT) {
-        c->coordinator = moved ? SIM_NOBODY : c->coordinator;
+        c->coordinator = moved || c->goal == KAFKA_TO_ANY_BROKER ? SIM_NOBODY : c->coordinator;
         kafka_channel_pause(c, env);
         if (error == KAFKA_CONCURRENT_TRANSACTIONS && c->message == KAFKA_ADD_PARTITIONS_TO_TXN) {
             sim_timer_set(env, c->timer, SOON_NS);
@@ -91,13 +106,24 @@ static bool is_final(struct kafka_channel *c, struct sim_env *env, int error, st
     c->state = KAFKA_CHANNEL_IDLE;
     sim_timer_cancel(env, c->timer);
     if (c->message == KAFKA_FIND_COORDINATOR) {
-        const uint32_t brokers = (uint32_t)sim_setting(env, KAFKA_CLIENT_SERVERS);
+        const struct kafka_connections *n = c->connections;
         const uint32_t place = (uint32_t)kafka_take32(in);
-        if (place < sim_group_size_of(env, brokers)) {
-            c->coordinator = sim_group_member_of(env, brokers, place);
+        if (place < n->count) {
+            c->coordinator = n->load_max == 0 ? n->count + place : place;
         }
     }
-    return c->message != KAFKA_FIND_COORDINATOR;
+    return true;
+}
+
+bool kafka_channel_lost(struct kafka_channel *c, struct sim_env *env, uint32_t link)
+{
+    const bool fails = c->state == KAFKA_CHANNEL_ASKS && c->asked == link;
+    if (fails) {
+        log_failure(c, env, c->connections->librdkafka ? KAFKA_RD_TRANSPORT : KAFKA_DISCONNECTED);
+        kafka_channel_pause(c, env);
+    }
+    c->coordinator = c->coordinator == link ? SIM_NOBODY : c->coordinator;
+    return fails;
 }
 
 enum kafka_channel_news kafka_channel_event(struct kafka_channel *c, struct sim_env *env,
@@ -106,28 +132,27 @@ enum kafka_channel_news kafka_channel_event(struct kafka_channel *c, struct sim_
 {
     const bool asks = c->state == KAFKA_CHANNEL_ASKS;
     if (event->kind == SIM_EVENT_TIMER && event->timer == c->timer) {
-        log_failure(c, env, KAFKA_REQUEST_TIMED_OUT);
-        c->state = KAFKA_CHANNEL_IDLE;
-        c->coordinator = asks ? SIM_NOBODY : c->coordinator;
-        return asks && c->message != KAFKA_FIND_COORDINATOR ? KAFKA_CHANNEL_TIMED_OUT
-                                                            : KAFKA_CHANNEL_HANDLED;
+        if (asks) {
+            kafka_disconnect(c->connections, env, c->asked);
+            (void)kafka_channel_lost(c, env, c->asked);
+        } else {
+            c->state = KAFKA_CHANNEL_IDLE;
+        }
+        return asks ? KAFKA_CHANNEL_TIMED_OUT : KAFKA_CHANNEL_HANDLED;
     }
-    if (!asks || event->from != c->asked) {
+    if (!asks || event->kind != SIM_EVENT_MESSAGE || event->protocol != &kafka_protocol ||
+        event->message_kind != c->message + 1 ||
+        event->from != kafka_link_node(c->connections, env, c->asked)) {
         return KAFKA_CHANNEL_IGNORED;
     }
-    if (event->kind == SIM_EVENT_CLOSED) {
-        log_failure(c, env, KAFKA_NETWORK_EXCEPTION);
-        c->coordinator = SIM_NOBODY;
-        kafka_channel_pause(c, env);
-    } else if (event->kind == SIM_EVENT_MESSAGE && event->protocol == &kafka_protocol &&
-               event->message_kind == c->message + 1) {
-        *answer = node_in(event->data, event->size_bytes);
-        if (kafka_take32(answer) == c->number) {
-            *error = kafka_take32(answer);
-            log_failure(c, env, *error);
-            return is_final(c, env, *error, answer) ? KAFKA_CHANNEL_ANSWERED
-                                                    : KAFKA_CHANNEL_HANDLED;
-        }
+    *answer = node_in(event->data, event->size_bytes);
+    if (kafka_take32(answer) != c->number) {
+        return KAFKA_CHANNEL_IGNORED;
     }
-    return KAFKA_CHANNEL_IGNORED;
+    *error = kafka_take32(answer);
+    log_failure(c, env, *error);
+    if (!is_final(c, env, *error, answer)) {
+        return KAFKA_CHANNEL_FAILED;
+    }
+    return c->message == KAFKA_FIND_COORDINATOR ? KAFKA_CHANNEL_HANDLED : KAFKA_CHANNEL_ANSWERED;
 }

@@ -7,17 +7,24 @@
 #ifndef NODES_KAFKA_CLIENT_CHANNEL_H
 #define NODES_KAFKA_CLIENT_CHANNEL_H
 
-#include "nodes/kafka/client/client.h"
+#include "nodes/kafka/client/connections.h"
 #include "nodes/kafka/group/messages.h"
 
+enum kafka_channel_goal {
+    KAFKA_TO_GROUP,
+    KAFKA_TO_TRANSACTIONS,
+    KAFKA_TO_ANY_BROKER,
+};
+
 struct kafka_channel {
+    struct kafka_connections *connections;
     uint64_t key; /* As in struct kafka_keyed. */
     int32_t hash;
-    bool of_transactions;
+    enum kafka_channel_goal goal;
     enum { KAFKA_CHANNEL_IDLE, KAFKA_CHANNEL_ASKS, KAFKA_CHANNEL_PAUSES } state;
     uint32_t timer;
-    uint32_t coordinator; /* A node; SIM_NOBODY: unknown. */
-    uint32_t asked;       /* The node, */
+    uint32_t coordinator; /* A connection; SIM_NOBODY: unknown. */
+    uint32_t asked;       /* The connection, */
     uint32_t message;     /* type */
     int32_t number;       /* and number of the last request. */
     uint64_t logged[2];   /* A bit for each error of a commit that it has logged. */
@@ -26,14 +33,16 @@ struct kafka_channel {
 enum kafka_channel_news {
     KAFKA_CHANNEL_IGNORED, /* Other components need the event. */
     KAFKA_CHANNEL_HANDLED,
-    KAFKA_CHANNEL_TIMED_OUT,
-    KAFKA_CHANNEL_ANSWERED, /* The request `message` has a final answer. */
+    KAFKA_CHANNEL_FAILED,    /* The request `message` may be made again. */
+    KAFKA_CHANNEL_TIMED_OUT, /* Likewise. */
+    KAFKA_CHANNEL_ANSWERED,  /* The request `message` has a final answer. */
 };
 
 /* `name`: the group.id or transactional.id. */
-void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env, const char *name,
-                        bool of_transactions);
-/* Can it send now? If the coordinator is unknown, it begins to look for it. */
+void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env,
+                        struct kafka_connections *connections, const char *name,
+                        enum kafka_channel_goal goal);
+/* Can it send now? If the coordinator is unknown, it begins to look for it, and then to connect. */
 bool kafka_channel_ready(struct kafka_channel *c, struct sim_env *env);
 /* Send a request with the fields `more` (may be NULL) when the channel is ready. The time-out is
  * request.timeout.ms, or `least_ns` if that is longer. */
@@ -41,6 +50,8 @@ void kafka_channel_send(struct kafka_channel *c, struct sim_env *env, uint32_t m
                         int32_t epoch, const struct kafka_out *more, uint64_t least_ns);
 /* Forget the open request, if any, and be ready after retry.backoff.ms. */
 void kafka_channel_pause(struct kafka_channel *c, struct sim_env *env);
+/* A connection has ended. True if the open request fails with it. */
+bool kafka_channel_lost(struct kafka_channel *c, struct sim_env *env, uint32_t link);
 /* With KAFKA_CHANNEL_ANSWERED, `*error` and the further fields in `*answer` are set. */
 enum kafka_channel_news kafka_channel_event(struct kafka_channel *c, struct sim_env *env,
                                             const struct sim_event *event, int *error,

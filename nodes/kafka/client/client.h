@@ -2,6 +2,8 @@
  *
  *   - begins its settings with KAFKA_CLIENT_SETTINGS, and numbers the rest from
  *     KAFKA_CLIENT_SETTING_COUNT;
+ *   - ends them with KAFKA_CONNECTION_SETTINGS and the ..._MORE_SETTINGS of its components, which
+ *     find these by name (plans store settings by number, so new ones come last);
  *   - lists kafka_protocol, and sets `streams` and `hears_closing`;
  *   - passes each event to each component.
  *
@@ -29,7 +31,10 @@ enum kafka_client_setting {
     KAFKA_VERSION_SETTING, \
     KAFKA_NUMBER("request.timeout.ms", 30000, 1, "how long a client waits for a response"), \
     KAFKA_NUMBER("retry.backoff.ms", 100, 0, "delay before retrying a failed request"), \
-    KAFKA_NUMBER("metadata.max.age.ms", 300000, 1, "how often a client refreshes its metadata")
+    KAFKA_NUMBER("metadata.max.age.ms", 300000, 0, "how often a client refreshes its metadata")
+
+#define KAFKA_BACKOFF_MAX_SETTING \
+    KAFKA_NUMBER("retry.backoff.max.ms", 1000, 0, "the delay between retries doubles up to this limit")
 
 /* Rows for a list of topics, which must be given; for an optional text, such as a single topic; and
  * for a choice. */

@@ -4,7 +4,9 @@
 
 void kafka_commits_note(struct kafka_consumer *c, struct sim_env *env)
 {
-    c->group.committed_ns = sim_monotonic_ns(env);
+    c->group.commit_ns =
+        sim_monotonic_ns(env) + kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL);
+    c->group.commits_once = false;
     for (uint32_t i = 0; c->group.channel.key && i < position_count(c); i++) {
         struct kafka_position *position = &c->positions[i];
         if (position->state == KAFKA_FETCHING) {
@@ -15,10 +17,11 @@ void kafka_commits_note(struct kafka_consumer *c, struct sim_env *env)
     }
 }
 
-void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env)
+void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env, bool retries)
 {
     c->group.commit_failed = false;
     kafka_commits_note(c, env);
+    c->group.commits_once = !retries;
     kafka_member_advance(c, env);
 }
 
@@ -55,6 +58,18 @@ void kafka_commits_ended(struct kafka_consumer *c)
     }
 }
 
+void kafka_commits_failed(struct kafka_consumer *c)
+{
+    const bool of_commit = c->group.channel.message == KAFKA_OFFSET_COMMIT;
+    if (!c->group.commits_once ||
+        (!of_commit && c->group.channel.message != KAFKA_FIND_COORDINATOR)) {
+        return;
+    }
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        c->positions[i].commits = c->positions[i].commits && of_commit && !c->positions[i].asked;
+    }
+}
+
 void kafka_commits_fetch(struct kafka_consumer *c, struct sim_env *env)
 {
     uint8_t bytes[KAFKA_TOPICS_BYTES + KAFKA_PARTITIONS_BYTES];
@@ -80,6 +95,15 @@ static bool awaits_offset(const struct kafka_consumer *c, uint32_t partition)
 
 void kafka_commits_fetched(struct kafka_consumer *c, struct sim_env *env, struct node_in *answer)
 {
+    for (uint32_t i = 0; c->resets && i < position_count(c); i++) {
+        if (awaits_offset(c, i)) {
+            c->positions[i].state = KAFKA_RESETTING;
+            c->positions[i].to_latest = true;
+            kafka_consumer_observe(
+                c, env, (struct kafka_observation){.what = KAFKA_SAW_SKIP, .partition = i});
+        }
+    }
+    c->resets = false;
     while (node_left(answer) >= KAFKA_OFFSET_BYTES && !answer->bad) {
         const uint32_t partition =
             kafka_index_of(&c->routes.topics, (uint32_t)kafka_take32(answer));

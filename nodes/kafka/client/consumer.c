@@ -1,4 +1,5 @@
 #include "nodes/kafka/client/consumer_internal.h"
+#include "sim/process.h"
 
 const char *const kafka_isolation_levels[] = {"read_uncommitted", "read_committed", NULL};
 const char *const kafka_offset_resets[] = {"latest", "earliest", "none", NULL};
@@ -12,7 +13,7 @@ void kafka_consumer_observe(const struct kafka_consumer *c, struct sim_env *env,
     observation.partition = kafka_partition_at(&c->routes.topics, observation.partition);
     observation.group = c->group.channel.key;
     observation.member = (uint64_t)c->group.id;
-    sim_observe(env, c->routes.brokers, &observation);
+    sim_observe(env, c->routes.connections.brokers, &observation);
 }
 
 void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, const char *failure)
@@ -31,7 +32,7 @@ void kafka_consumer_seek(struct kafka_consumer *c, uint32_t partition, int64_t o
     position->state = KAFKA_FETCHING;
     position->offset = offset;
     position->epoch = -1;
-    position->continues = false;
+    position->continues = position->to_latest = false;
     position->poll = 0;
     position->after_ns = 0;
     position->left = (struct node_in){0};
@@ -105,7 +106,7 @@ static struct kafka_record_batch hand_out(struct kafka_consumer *c, struct sim_e
         .created_ns = batch->created_ns};
     const uint32_t traits =
         (position->continues ? KAFKA_TRAIT_CONTINUES : 0u) |
-        (c->commits_first ? KAFKA_TRAIT_COMMITS_FIRST : 0u) |
+        (c->commits_first || commits_by_timer(c, env) ? KAFKA_TRAIT_COMMITS_FIRST : 0u) |
         (consumer_setting(c, env, KAFKA_CONSUMER_ISOLATION) ? KAFKA_TRAIT_READ_COMMITTED : 0u);
     kafka_consumer_observe(c, env,
                            (struct kafka_observation){.what = KAFKA_SAW_POLL,
@@ -221,16 +222,38 @@ static void know_topics(struct kafka_consumer *c, struct sim_env *env)
     }
 }
 
+/* Fail the requests on the connections that have ended. */
+static void take_losses(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_connections *n = &c->routes.connections;
+    int error = KAFKA_NONE;
+    for (uint32_t link; (link = kafka_next_lost(n, &error)) != SIM_NOBODY;) {
+        kafka_routes_lost(&c->routes, env, link);
+        kafka_member_lost(c, env, link);
+        if (link < n->count) {
+            kafka_fetches_lost(c, env, link);
+        }
+    }
+}
+
 bool kafka_consumer_event(struct kafka_consumer *c, struct sim_env *env,
                           const struct sim_event *event)
 {
-    if (!c->fetches || (event->kind == SIM_EVENT_MESSAGE && event->protocol != &kafka_protocol)) {
+    if (!c->fetches || !c->routes.connections.links ||
+        (event->kind == SIM_EVENT_MESSAGE && event->protocol != &kafka_protocol)) {
         return false;
     }
     bool own = kafka_fetches_event(c, env, event) || kafka_member_event(c, env, event);
     if (!own && kafka_routes_event(&c->routes, env, event)) {
         know_topics(c, env);
         own = true;
+    }
+    const bool changed = !own && kafka_connections_event(&c->routes.connections, env, event);
+    take_losses(c, env);
+    if (changed) {
+        kafka_routes_resume(&c->routes, env);
+        kafka_member_advance(c, env);
+        own = event->kind != SIM_EVENT_CLOSED;
     }
     if (own && c->waits) {
         c->waits = false;
@@ -244,12 +267,14 @@ void kafka_consumer_boot(struct kafka_consumer *c, struct sim_env *env, uint32_t
 {
     *c = (struct kafka_consumer){.settings = first_setting,
                                  .request_number = kafka_first_request(env)};
-    kafka_routes_boot(&c->routes, env, topic);
-    const uint32_t brokers = sim_group_size_of(env, c->routes.brokers);
+    kafka_routes_boot(&c->routes, env, topic, 0);
+    const uint32_t brokers = c->routes.connections.count;
+    c->backoff = c->routes.connections.librdkafka ? sim_setting_index(env, "fetch.error.backoff.ms")
+                                                  : KAFKA_CLIENT_BACKOFF;
     c->timers = sim_timers(env, brokers);
     c->fetches = sim_alloc(env, brokers * sizeof *c->fetches);
     kafka_member_boot(c, env);
-    sim_observe(env, c->routes.brokers,
+    sim_observe(env, c->routes.connections.brokers,
                 &(struct kafka_observation){.what = KAFKA_SAW_START,
                                             .client = c->timers,
                                             .index = sim_self(env) - sim_group_member(env, 0),

@@ -77,6 +77,10 @@ extern const char *const kafka_remote_assignors[];
     KAFKA_NUMBER("heartbeat.interval.ms", 3000, 1, "with group.protocol=classic, the time between heartbeats"), \
     KAFKA_FLAG("enable.auto.commit", 1, "each poll commits the offsets of earlier polls"), \
     KAFKA_NUMBER("auto.commit.interval.ms", 5000, 0, "time between automatic commits")
+
+#define KAFKA_CONSUMER_MORE_COUNT 1
+#define KAFKA_CONSUMER_MORE_SETTINGS \
+    KAFKA_NUMBER("fetch.error.backoff.ms", 500, 0, "delay before librdkafka fetches a partition again after an error")
 /* clang-format on */
 
 struct kafka_record_batch {
@@ -113,19 +117,23 @@ struct kafka_member { /* The consumer's side of its group. */
     uint32_t timers;
     uint64_t heartbeat_ns;
     bool heartbeat_due;
-    uint64_t committed_ns;
+    uint64_t commit_ns;   /* When the next automatic commit is due. */
+    bool commits_once;    /* The application's last commit is not retried. */
+    uint64_t phase_ns;    /* The first heartbeat in a new group comes this much early. */
     bool commit_failed;   /* Since the last kafka_consumer_commit(). */
     uint32_t assignments; /* How many it has applied. */
 };
 
 struct kafka_consumer {
     uint32_t settings;   /* The first of its own. */
+    uint32_t backoff;    /* The setting for the pause after a failed fetch. */
     uint32_t timers;     /* One for each broker. */
     uint64_t bugs;       /* enum kafka_consumer_bug; the kind may set it after the boot. */
     bool reads_all;      /* Likewise. Without a group.id each node then reads all partitions. */
     bool commits_first;  /* Likewise, for the checks: it commits records before their work. */
     const char *failure; /* Kafka's error or exception that has closed it; NULL: none. */
-    uint32_t gained;     /* Partitions assigned to it since the application last reset this. */
+    bool resets;     /* Its next assignment begins at the latest offsets, not the committed ones. */
+    uint32_t gained; /* Partitions assigned to it since the application last reset this. */
     struct kafka_routes routes;
     struct kafka_member group;
     struct kafka_position *positions; /* By index; NULL: the topics are not known yet. */
@@ -150,8 +158,9 @@ bool kafka_consumer_poll(struct kafka_consumer *c, struct sim_env *env,
 /* Tell the checks that the application has processed these records; `values` is not read. */
 void kafka_consumer_processed(struct kafka_consumer *c, struct sim_env *env,
                               const struct kafka_record_batch *batch);
-/* Commit all that was polled. It is retried until the coordinator accepts or refuses it. */
-void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env);
+/* Commit all that was polled. With `retries`, as in commitSync(), it is repeated until the
+ * coordinator accepts or refuses it. */
+void kafka_consumer_commit(struct kafka_consumer *c, struct sim_env *env, bool retries);
 /* Is a commit still open? Afterwards `group.commit_failed` has its outcome. */
 bool kafka_consumer_is_committing(const struct kafka_consumer *c);
 /* Undo the last poll, as after an aborted transaction: its records are returned again. */
@@ -160,6 +169,8 @@ void kafka_consumer_rewind(struct kafka_consumer *c, struct sim_env *env);
 void kafka_consumer_close(struct kafka_consumer *c, struct sim_env *env);
 /* Leave without a commit, and join as a new member: like a new consumer in the same process. */
 void kafka_consumer_restart(struct kafka_consumer *c, struct sim_env *env);
+/* The application has thrown `failure`: leave the group without a commit. */
+void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, const char *failure);
 /* The positions that the last poll has moved, as (partition 4 | offset 8)...; the caller releases
  * `bytes`. */
 struct kafka_out kafka_consumer_offsets(const struct kafka_consumer *c, struct sim_env *env);

@@ -30,6 +30,7 @@ struct kafka_position { /* In one partition. */
     uint64_t after_ns;         /* No request before this time. */
     uint32_t replica;          /* The follower to fetch from, */
     uint64_t replica_until_ns; /* until then; 0: the leader. */
+    bool to_latest;            /* It resets there, whatever auto.offset.reset says. */
     bool commits;              /* `commit_offset` is to be committed. */
     int64_t commit_offset;
     bool asked;          /* The open OffsetCommit or OffsetFetch covers what it needs. */
@@ -41,6 +42,12 @@ static inline int64_t consumer_setting(const struct kafka_consumer *c, const str
                                        enum kafka_consumer_setting setting)
 {
     return sim_setting(env, c->settings + setting);
+}
+
+/* librdkafka commits by a timer what it has handed out, even while the application works on it. */
+static inline bool commits_by_timer(const struct kafka_consumer *c, const struct sim_env *env)
+{
+    return c->routes.connections.librdkafka && consumer_setting(c, env, KAFKA_CONSUMER_AUTO_COMMIT);
 }
 
 static inline uint32_t position_count(const struct kafka_consumer *c)
@@ -57,10 +64,10 @@ void kafka_consumer_moved(const struct kafka_consumer *c, struct sim_env *env, u
 /* Apply auto.offset.reset. `cause`: OFFSET_OUT_OF_RANGE, or NONE if no offset is committed. */
 void kafka_consumer_reset(struct kafka_consumer *c, struct sim_env *env, uint32_t partition,
                           int cause);
-void kafka_consumer_fail(struct kafka_consumer *c, struct sim_env *env, const char *failure);
 
 /* fetches.c */
 void kafka_fetches_send(struct kafka_consumer *c, struct sim_env *env);
+void kafka_fetches_lost(struct kafka_consumer *c, struct sim_env *env, uint32_t broker);
 bool kafka_fetches_event(struct kafka_consumer *c, struct sim_env *env,
                          const struct sim_event *event);
 
@@ -68,6 +75,7 @@ bool kafka_fetches_event(struct kafka_consumer *c, struct sim_env *env,
 void kafka_member_boot(struct kafka_consumer *c, struct sim_env *env);
 bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
                         const struct sim_event *event);
+void kafka_member_lost(struct kafka_consumer *c, struct sim_env *env, uint32_t link);
 void kafka_member_poll(struct kafka_consumer *c, struct sim_env *env); /* A poll begins. */
 void kafka_member_await_poll(struct kafka_consumer *c,
                              struct sim_env *env); /* Starts max.poll.interval.ms. */
@@ -82,6 +90,7 @@ void kafka_member_answered(struct kafka_consumer *c, struct sim_env *env, struct
 void kafka_commits_note(struct kafka_consumer *c, struct sim_env *env); /* Of all positions. */
 void kafka_commits_send(struct kafka_consumer *c, struct sim_env *env);
 void kafka_commits_ended(struct kafka_consumer *c);
+void kafka_commits_failed(struct kafka_consumer *c); /* The channel's request may be made again. */
 void kafka_commits_fetch(struct kafka_consumer *c, struct sim_env *env);
 void kafka_commits_fetched(struct kafka_consumer *c, struct sim_env *env, struct node_in *answer);
 

@@ -16,7 +16,7 @@ static bool is_served_by(const struct kafka_consumer *c, uint32_t partition, uin
 
 static void back_off(struct kafka_consumer *c, struct sim_env *env, uint32_t partition, int error)
 {
-    c->positions[partition].after_ns = sim_monotonic_ns(env) + kafka_ms(env, KAFKA_CLIENT_BACKOFF);
+    c->positions[partition].after_ns = sim_monotonic_ns(env) + kafka_ms(env, c->backoff);
     c->positions[partition].replica_until_ns = 0;
     if (error != KAFKA_UNKNOWN_LEADER_EPOCH) { /* Else the broker will soon know it. */
         kafka_routes_doubt(&c->routes, env);
@@ -35,9 +35,10 @@ static void ask_for_offset(struct kafka_consumer *c, struct sim_env *env, uint32
     }
     kafka_put32(&out, (int32_t)c->timers);
     kafka_put32(&out, (int32_t)kafka_partition_at(&c->routes.topics, partition));
-    kafka_put32(&out, consumer_setting(c, env, KAFKA_CONSUMER_RESET) == KAFKA_RESET_LATEST);
+    kafka_put32(&out, c->positions[partition].to_latest ||
+                          consumer_setting(c, env, KAFKA_CONSUMER_RESET) == KAFKA_RESET_LATEST);
     kafka_put32(&out, (int32_t)consumer_setting(c, env, KAFKA_CONSUMER_ISOLATION));
-    kafka_send(env, kafka_routes_node(&c->routes, env, broker), KAFKA_LIST_OFFSETS, &out);
+    kafka_send(env, kafka_link_node(&c->routes.connections, env, broker), KAFKA_LIST_OFFSETS, &out);
     c->positions[partition].after_ns = sim_monotonic_ns(env) + SIM_S; /* Ask again then. */
 }
 
@@ -123,8 +124,9 @@ static void fetch_from(struct kafka_consumer *c, struct sim_env *env, uint32_t b
     }
     if (out.size > KAFKA_FETCH_HEADER_BYTES) {
         c->fetches[broker] = c->request_number;
-        next_ns = sim_monotonic_ns(env) + kafka_ms(env, KAFKA_CLIENT_REQUEST_TIMEOUT);
-        kafka_send(env, kafka_routes_node(&c->routes, env, broker), KAFKA_FETCH, &out);
+        c->routes.connections.links[broker].load++;
+        next_ns = sim_monotonic_ns(env) + kafka_timeout_ns(&c->routes.connections, env);
+        kafka_send(env, kafka_link_node(&c->routes.connections, env, broker), KAFKA_FETCH, &out);
     }
     if (next_ns != SIM_NEVER) {
         sim_timer_set(env, c->timers + broker, next_ns - sim_monotonic_ns(env));
@@ -134,9 +136,9 @@ static void fetch_from(struct kafka_consumer *c, struct sim_env *env, uint32_t b
 
 void kafka_fetches_send(struct kafka_consumer *c, struct sim_env *env)
 {
-    for (uint32_t broker = 0; broker < sim_group_size_of(env, c->routes.brokers); broker++) {
+    for (uint32_t broker = 0; broker < c->routes.connections.count; broker++) {
         const uint32_t count = c->fetches[broker] ? 0 : fetchable(c, broker);
-        if (count > 0) {
+        if (count > 0 && kafka_connect(&c->routes.connections, env, broker)) {
             fetch_from(c, env, broker, count);
         }
     }
@@ -176,16 +178,20 @@ static void take_partition(struct kafka_consumer *c, struct sim_env *env,
     }
 }
 
-/* Retry after a pause, with new metadata, because another broker may lead by then. */
-static void give_up(struct kafka_consumer *c, struct sim_env *env, uint32_t broker)
+static void end_fetch(struct kafka_consumer *c, uint32_t broker)
 {
+    c->routes.connections.links[broker].load -= c->fetches[broker] != 0;
     c->fetches[broker] = 0;
+}
+
+void kafka_fetches_lost(struct kafka_consumer *c, struct sim_env *env, uint32_t broker)
+{
+    end_fetch(c, broker);
     for (uint32_t i = 0; i < position_count(c); i++) {
         if (is_served_by(c, i, broker)) {
-            back_off(c, env, i, KAFKA_NETWORK_EXCEPTION);
+            c->positions[i].replica_until_ns = 0;
         }
     }
-    sim_timer_set(env, c->timers + broker, kafka_ms(env, KAFKA_CLIENT_BACKOFF));
 }
 
 static bool take_answer(struct kafka_consumer *c, struct sim_env *env,
@@ -200,7 +206,7 @@ static bool take_answer(struct kafka_consumer *c, struct sim_env *env,
     if (event->message_kind != KAFKA_FETCH_RESPONSE || number != c->fetches[broker]) {
         return false;
     }
-    c->fetches[broker] = 0;
+    end_fetch(c, broker);
     for (struct kafka_fetched_part part; kafka_take_fetched_part(&in, &part);) {
         take_partition(c, env, &part);
     }
@@ -218,15 +224,15 @@ bool kafka_fetches_event(struct kafka_consumer *c, struct sim_env *env,
 {
     const uint32_t broker = event->kind == SIM_EVENT_TIMER
                                 ? event->timer - c->timers
-                                : kafka_routes_place(&c->routes, env, event->from);
-    if (broker >= sim_group_size_of(env, c->routes.brokers)) {
+                                : kafka_broker_place(&c->routes.connections, env, event->from);
+    if (broker >= c->routes.connections.count) {
         return false;
     }
     if (event->kind == SIM_EVENT_MESSAGE) {
         return take_answer(c, env, event, broker);
     }
-    if ((event->kind == SIM_EVENT_TIMER || event->kind == SIM_EVENT_CLOSED) && c->fetches[broker]) {
-        give_up(c, env, broker);
+    if (event->kind == SIM_EVENT_TIMER && c->fetches[broker]) {
+        kafka_disconnect(&c->routes.connections, env, broker);
     }
     return event->kind == SIM_EVENT_TIMER;
 }

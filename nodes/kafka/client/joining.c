@@ -35,7 +35,9 @@ static void send_consumer_heartbeat(struct kafka_consumer *c, struct sim_env *en
 static void take_consumer_heartbeat(struct kafka_member *m, struct node_in *in)
 {
     m->generation = kafka_take32(in);
-    m->heartbeat_ns = (uint32_t)kafka_take32(in) * SIM_MS;
+    const uint32_t interval_ms = (uint32_t)kafka_take32(in);
+    m->heartbeat_ns = (interval_ms > 0 ? interval_ms : 1) * SIM_MS;
+    m->phase_ns = m->assignments == 0 && m->state == KAFKA_JOINING ? (uint64_t)m->id : 0;
     m->target = kafka_take_partitions(in);
     m->has_target = !m->joined || memcmp(&m->target, &m->subscription.owned, sizeof m->target) != 0;
 }
@@ -60,6 +62,10 @@ static void send_sync(struct kafka_member *m, struct sim_env *env, struct node_i
     uint32_t capacity = 0;
     m->generation = kafka_take32(in);
     const bool leads = kafka_take32(in) != 0;
+    /* A rebalance puts the heartbeats of all members in step. The leader's id, which is random,
+     * gives them one phase for each seed. */
+    const uint64_t leader = (uint64_t)kafka_take64(in);
+    m->phase_ns = m->generation == 1 ? leader : 0;
     while (leads && node_left(in) > 0 && !in->bad &&
            node_grow(env, &list, &capacity, count, sizeof *list)) {
         list[count].id = kafka_take64(in);
@@ -117,7 +123,7 @@ void kafka_member_heartbeat(struct kafka_consumer *c, struct sim_env *env)
     kafka_put64(&out, (int64_t)m->subscription.instance);
     kafka_channel_send(&m->channel, env, KAFKA_HEARTBEAT, m->id, m->generation, &out, 0);
     /* A coordinator that is silent for a whole session counts as dead. */
-    if (m->subscription.session_ms < sim_setting(env, KAFKA_CLIENT_REQUEST_TIMEOUT)) {
+    if (m->subscription.session_ms * SIM_MS < kafka_timeout_ns(&c->routes.connections, env)) {
         sim_timer_set(env, m->channel.timer, m->subscription.session_ms * SIM_MS - m->heartbeat_ns);
     }
 }

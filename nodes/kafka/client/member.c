@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-enum timer { TIMER_HEARTBEAT, TIMER_POLL, TIMERS };
+enum timer { TIMER_HEARTBEAT, TIMER_POLL, TIMER_COMMIT, TIMERS };
 
 static const struct kafka_partitions none = {{0}};
 
@@ -170,9 +170,8 @@ void kafka_member_poll(struct kafka_consumer *c, struct sim_env *env)
     if (m->state == KAFKA_NO_GROUP) {
         return;
     }
-    if (consumer_setting(c, env, KAFKA_CONSUMER_AUTO_COMMIT) &&
-        sim_monotonic_ns(env) - m->committed_ns >
-            kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL)) {
+    if (consumer_setting(c, env, KAFKA_CONSUMER_AUTO_COMMIT) && !commits_by_timer(c, env) &&
+        sim_monotonic_ns(env) > m->commit_ns) {
         kafka_commits_note(c, env);
     }
     if (m->has_target && !review_positions(c, env).last_commit) {
@@ -258,7 +257,34 @@ static void take_answer(struct kafka_consumer *c, struct sim_env *env, int error
         kafka_member_answered(c, env, answer);
     }
     if (message != KAFKA_OFFSET_COMMIT && message != KAFKA_OFFSET_FETCH) {
-        sim_timer_set(env, m->timers + TIMER_HEARTBEAT, m->heartbeat_ns);
+        sim_timer_set(env, m->timers + TIMER_HEARTBEAT,
+                      m->heartbeat_ns - m->phase_ns % m->heartbeat_ns);
+        m->phase_ns = message == KAFKA_JOIN_GROUP ? m->phase_ns : 0;
+    }
+}
+
+/* A heartbeat that has failed is repeated. */
+static void take_failure(struct kafka_consumer *c)
+{
+    struct kafka_member *m = &c->group;
+    m->heartbeat_due = m->heartbeat_due || m->channel.message == KAFKA_HEARTBEAT ||
+                       m->channel.message == KAFKA_CONSUMER_GROUP_HEARTBEAT;
+    kafka_commits_failed(c);
+}
+
+void kafka_member_lost(struct kafka_consumer *c, struct sim_env *env, uint32_t link)
+{
+    if (kafka_channel_lost(&c->group.channel, env, link)) {
+        take_failure(c);
+    }
+}
+
+static void commit_by_timer(struct kafka_consumer *c, struct sim_env *env)
+{
+    const uint64_t interval_ns = kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL);
+    if (interval_ns > 0) { /* Else librdkafka commits only when it gives up partitions. */
+        kafka_commits_note(c, env);
+        sim_timer_set(env, c->group.timers + TIMER_COMMIT, interval_ns);
     }
 }
 
@@ -273,9 +299,12 @@ bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
     const uint32_t timer = event->kind == SIM_EVENT_TIMER ? event->timer - m->timers : TIMERS;
     if (news == KAFKA_CHANNEL_ANSWERED) {
         take_answer(c, env, error, &answer);
-    } else if (news != KAFKA_CHANNEL_IGNORED) { /* A heartbeat that has failed is repeated. */
-        m->heartbeat_due = m->heartbeat_due || m->channel.message == KAFKA_HEARTBEAT ||
-                           m->channel.message == KAFKA_CONSUMER_GROUP_HEARTBEAT;
+    } else if (news == KAFKA_CHANNEL_FAILED || news == KAFKA_CHANNEL_TIMED_OUT) {
+        take_failure(c);
+    } else if (news == KAFKA_CHANNEL_HANDLED) {
+        /* The next request may follow. */
+    } else if (timer == TIMER_COMMIT) {
+        commit_by_timer(c, env);
     } else if (timer == TIMER_HEARTBEAT) {
         m->heartbeat_due = true;
     } else if (timer != TIMER_POLL) {
@@ -296,20 +325,28 @@ void kafka_member_boot(struct kafka_consumer *c, struct sim_env *env)
     char name[128];
     (void)snprintf(name, sizeof name, "%.100s-%u", instance,
                    sim_self(env) - sim_group_member(env, 0));
-    kafka_channel_boot(&m->channel, env, sim_setting_text(env, c->settings + KAFKA_CONSUMER_GROUP),
-                       false);
+    kafka_channel_boot(&m->channel, env, &c->routes.connections,
+                       sim_setting_text(env, c->settings + KAFKA_CONSUMER_GROUP), KAFKA_TO_GROUP);
     m->timers = sim_timers(env, TIMERS);
     m->reconciles = consumer_setting(c, env, KAFKA_CONSUMER_PROTOCOL) != 0;
     m->heartbeat_ns = kafka_ms(env, c->settings + KAFKA_CONSUMER_HEARTBEAT);
     s->session_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_SESSION);
     s->rebalance_ms = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_POLL_INTERVAL);
     s->instance = *instance ? sim_hash_name(name) : 0;
-    (void)kafka_parse_strategy(s, sim_setting_text(env, c->settings + KAFKA_CONSUMER_STRATEGY));
+    const char *strategy = sim_setting_text(env, c->settings + KAFKA_CONSUMER_STRATEGY);
+    (void)kafka_parse_strategy(
+        s, !*strategy && c->routes.connections.librdkafka ? "range,roundrobin" : strategy);
     if (m->reconciles) {
         s->assignor =
             consumer_setting(c, env, KAFKA_CONSUMER_REMOTE_ASSIGNOR) ? KAFKA_RANGE : KAFKA_STICKY;
     }
     if (m->channel.key) {
+        const uint64_t phase_ns =
+            kafka_phase(env, kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL));
+        m->commit_ns = sim_monotonic_ns(env) + phase_ns;
+        if (commits_by_timer(c, env)) {
+            sim_timer_set(env, m->timers + TIMER_COMMIT, phase_ns);
+        }
         m->state = KAFKA_OUTSIDE;
         kafka_consumer_observe(c, env, (struct kafka_observation){.what = KAFKA_SAW_JOINING});
     }

@@ -1,6 +1,7 @@
 #include "nodes/kafka/client/producer_internal.h"
+#include "sim/process.h"
 
-enum timer { TIMER_SEND, TIMER_ID, TIMER_EXPIRY, TIMERS };
+enum timer { TIMER_SEND, TIMER_EXPIRY, TIMERS };
 
 const char *const kafka_acks[] = {"0", "1", "all", "-1", NULL};
 
@@ -21,7 +22,7 @@ void kafka_producer_observe(const struct kafka_producer *p, struct sim_env *env,
         observation.leader_epoch = batch->route.epoch;
         observation.broker = (uint32_t)batch->route.leader;
     }
-    sim_observe(env, p->routes.brokers, &observation);
+    sim_observe(env, p->routes.connections.brokers, &observation);
 }
 
 uint32_t kafka_producer_traits(const struct kafka_producer *p, const struct sim_env *env)
@@ -33,17 +34,12 @@ uint32_t kafka_producer_traits(const struct kafka_producer *p, const struct sim_
            (setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) > 1 ? KAFKA_TRAIT_PIPELINED : 0u);
 }
 
-static const char *cause_of(const struct kafka_pending *batch, int error)
-{
-    return batch->exception ? batch->exception : kafka_error_name(error);
-}
-
 void kafka_producer_log(struct kafka_producer *p, struct sim_env *env,
                         const struct kafka_pending *batch, int error, bool final)
 {
     if (kafka_first_case(p->logged[final], error)) {
         sim_log(env, "%s records for %s: %s", final ? "gives up on" : "retries",
-                kafka_routes_name(&p->routes, env, batch->partition).text, cause_of(batch, error));
+                kafka_routes_name(&p->routes, env, batch->partition).text, kafka_error_name(error));
     }
 }
 
@@ -67,38 +63,30 @@ void kafka_producer_expire_at(struct kafka_producer *p, struct sim_env *env, uin
     advance_timer(env, p->timers + TIMER_EXPIRY, &p->expiry_ns, due_ns);
 }
 
-/* It asks the broker that has just sent metadata, because that one is up. */
-static void ask_for_id(struct kafka_producer *p, struct sim_env *env, uint32_t node)
+/* Fail the requests on the connections that have ended. */
+static void take_losses(struct kafka_producer *p, struct sim_env *env)
 {
-    if (is_idempotent(p, env) && p->id < 0 && !p->transactional) {
-        uint8_t number[4];
-        sim_put32(number, p->timers);
-        sim_send_as(env, node, &kafka_protocol, KAFKA_INIT_PRODUCER_ID, number, sizeof number);
-        sim_timer_set(env, p->timers + TIMER_ID, SIM_S);
+    int error = KAFKA_NONE;
+    for (uint32_t link; (link = kafka_next_lost(&p->routes.connections, &error)) != SIM_NOBODY;) {
+        kafka_routes_lost(&p->routes, env, link);
+        kafka_producer_connection_closed(p, env, link, error);
+        (void)kafka_channel_lost(&p->txn.channel, env, link);
+        (void)kafka_channel_lost(&p->txn.group, env, link);
     }
 }
 
-static void woken(struct kafka_producer *p, struct sim_env *env)
+static bool timer_fired(struct kafka_producer *p, struct sim_env *env,
+                        const struct sim_event *event)
 {
+    if (event->timer - p->timers >= TIMERS) {
+        return kafka_routes_event(&p->routes, env, event) || event->timer == p->routes.timer;
+    }
+    p->due_ns = event->timer == p->timers + TIMER_SEND ? SIM_NEVER : p->due_ns;
     if (sim_monotonic_ns(env) >= p->expiry_ns) {
         p->expiry_ns = SIM_NEVER;
         kafka_producer_expire_requests(p, env);
+        take_losses(p, env);
         kafka_producer_expire_batches(p, env);
-    }
-    kafka_producer_send_all(p, env);
-}
-
-/* False if the answer is for another part of this node. */
-static bool take_id(struct kafka_producer *p, const struct sim_event *event)
-{
-    struct node_in in = node_in(event->data, event->size_bytes);
-    if ((uint32_t)kafka_take32(&in) != p->timers) {
-        return false;
-    }
-    if (p->id < 0) {
-        (void)kafka_take32(&in); /* The error: there is none. */
-        p->id = kafka_take64(&in);
-        p->epoch = kafka_take32(&in);
     }
     return true;
 }
@@ -106,20 +94,16 @@ static bool take_id(struct kafka_producer *p, const struct sim_event *event)
 static bool message_came(struct kafka_producer *p, struct sim_env *env,
                          const struct sim_event *event)
 {
-    bool own = false;
-    if (event->message_kind == KAFKA_PRODUCE_RESPONSE) {
-        own = kafka_producer_take_answer(p, env, event);
-    } else if (event->message_kind == KAFKA_INIT_PRODUCER_ID_RESPONSE) {
-        own = take_id(p, event);
-    } else if (kafka_routes_event(&p->routes, env, event)) {
-        kafka_producer_know_topics(p, env);
-        ask_for_id(p, env, event->from);
-        p->closed &= ~(UINT64_C(1) << kafka_routes_place(&p->routes, env, event->from));
-        p->silent = 0;
-        own = true;
+    const struct kafka_connections *n = &p->routes.connections;
+    if (event->protocol != &kafka_protocol || kafka_broker_place(n, env, event->from) >= n->count) {
+        return false;
     }
+    if (event->message_kind == KAFKA_PRODUCE_RESPONSE) {
+        return kafka_producer_take_answer(p, env, event);
+    }
+    const bool own = kafka_routes_event(&p->routes, env, event);
     if (own) {
-        kafka_producer_send_all(p, env);
+        kafka_producer_know_topics(p, env);
     }
     return own;
 }
@@ -127,54 +111,34 @@ static bool message_came(struct kafka_producer *p, struct sim_env *env,
 bool kafka_producer_event(struct kafka_producer *p, struct sim_env *env,
                           const struct sim_event *event)
 {
-    if (p->transactional && kafka_producer_txn_event(p, env, event)) {
-        kafka_producer_send_all(p, env);
-        return true;
-    }
-    if (event->kind == SIM_EVENT_CLOSED) {
-        const uint32_t broker = kafka_routes_place(&p->routes, env, event->from);
-        kafka_producer_connection_closed(p, env, broker);
-        if (broker < sim_group_size_of(env, p->routes.brokers)) {
-            /* Without answers it would not notice that its records go nowhere. */
-            p->closed |= acks_of(p, env) == 0 ? UINT64_C(1) << broker : 0;
-            kafka_routes_doubt(&p->routes, env);
-        }
-        kafka_producer_send_all(p, env);
-        (void)kafka_routes_event(&p->routes, env, event);
+    if (!p->routes.connections.links) {
         return false;
     }
-    if (event->kind == SIM_EVENT_MESSAGE && event->protocol == &kafka_protocol &&
-        kafka_routes_place(&p->routes, env, event->from) <
-            sim_group_size_of(env, p->routes.brokers)) {
-        return message_came(p, env, event);
+    const bool own = (event->kind == SIM_EVENT_TIMER && timer_fired(p, env, event)) ||
+                     (event->kind == SIM_EVENT_MESSAGE && message_came(p, env, event)) ||
+                     kafka_connections_event(&p->routes.connections, env, event) ||
+                     kafka_producer_txn_event(p, env, event);
+    if (own) {
+        take_losses(p, env);
+        kafka_routes_resume(&p->routes, env);
+        kafka_producer_send_all(p, env);
     }
-    if (event->kind != SIM_EVENT_TIMER) {
-        return false;
-    }
-    if (event->timer == p->timers + TIMER_SEND) {
-        p->due_ns = SIM_NEVER;
-        woken(p, env);
-    } else if (event->timer == p->timers + TIMER_EXPIRY) {
-        woken(p, env);
-    } else if (event->timer == p->timers + TIMER_ID) {
-        if (p->id < 0) {
-            kafka_routes_ask(&p->routes, env);
-        }
-    } else {
-        return kafka_routes_event(&p->routes, env, event) || event->timer == p->routes.timer;
-    }
-    return true;
+    return own && event->kind != SIM_EVENT_CLOSED;
 }
 
 void kafka_producer_boot(struct kafka_producer *p, struct sim_env *env, uint32_t first_setting,
                          uint32_t topic)
 {
-    *p = (struct kafka_producer){.settings = first_setting,
-                                 .timers = sim_timers(env, TIMERS),
-                                 .due_ns = SIM_NEVER,
-                                 .expiry_ns = SIM_NEVER,
-                                 .id = -1};
+    *p = (struct kafka_producer){
+        .settings = first_setting,
+        .more = sim_setting_index(env, "partitioner.adaptive.partitioning.enable"),
+        .timers = sim_timers(env, TIMERS),
+        .due_ns = SIM_NEVER,
+        .expiry_ns = SIM_NEVER,
+        .id = -1};
     p->request_number = kafka_first_request(env);
-    kafka_routes_boot(&p->routes, env, topic);
-    kafka_producer_txn_boot(p, env);
+    kafka_routes_boot(&p->routes, env, topic, (uint32_t)setting(p, env, KAFKA_PRODUCER_IN_FLIGHT));
+    if (p->routes.connections.links) {
+        kafka_producer_txn_boot(p, env);
+    }
 }

@@ -37,6 +37,17 @@ enum kafka_producer_setting {
     KAFKA_PRODUCER_SETTING_COUNT
 };
 
+enum kafka_producer_more {
+    KAFKA_PRODUCER_ADAPTIVE,
+    KAFKA_PRODUCER_PARTITIONER,
+    KAFKA_PRODUCER_STICKY_TIME,
+    KAFKA_PRODUCER_BATCH_RECORDS,
+    KAFKA_PRODUCER_QUEUE_RECORDS,
+    KAFKA_PRODUCER_QUEUE_KBYTES,
+    KAFKA_PRODUCER_MORE_COUNT
+};
+
+extern const char *const kafka_partitioners[];
 extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-1" */
 
 /* Its rows of a kind's settings, from `first` on, in the order of the enum. */
@@ -46,18 +57,29 @@ extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-
         "a record counts as written when it is sent (0), when the leader has it (1), or when all in-sync replicas have it (all)"), \
     KAFKA_FLAG("enable.idempotence", 1, "a retried record is written only once, and in order"), \
     KAFKA_NUMBER("retries", INT32_MAX, 0, "maximum number of retries of a batch"), \
-    KAFKA_NUMBER("retry.backoff.max.ms", 1000, 0, "the delay between retries doubles up to this limit"), \
-    KAFKA_NUMBER("delivery.timeout.ms", 120000, 1, "the producer gives up on a record after this time"), \
+    KAFKA_BACKOFF_MAX_SETTING, \
+    KAFKA_NUMBER("delivery.timeout.ms", 120000, 0, "the producer gives up on a record after this time"), \
     KAFKA_NUMBER("linger.ms", 5, 0, "a batch waits this long for more records"), \
     KAFKA_NUMBER("batch.size", 16384, 0, "maximum size of a batch, in bytes"), \
     KAFKA_NUMBER("max.request.size", 1048576, 0, "the producer refuses larger records"), \
-    KAFKA_NUMBER("buffer.memory", 33554432, 1, "bytes that the producer can buffer, for all partitions together"), \
+    KAFKA_LONG("buffer.memory", 33554432, 1, "bytes that the producer can buffer; each batch takes a whole batch.size"), \
     KAFKA_NUMBER("max.block.ms", 60000, 0, "a record waits this long for room in the buffer"), \
     KAFKA_NUMBER("max.in.flight.requests.per.connection", 5, 1, \
         "maximum number of unanswered requests to one broker"), \
     KAFKA_NAME_SETTING("transactional.id", \
         "if set, records are written in transactions; in a group of several nodes, each appends its number"), \
     KAFKA_NUMBER("transaction.timeout.ms", 60000, 1, "the coordinator aborts a transaction that lasts longer")
+
+#define KAFKA_PRODUCER_MORE_SETTINGS \
+    KAFKA_FLAG("partitioner.adaptive.partitioning.enable", 1, \
+        "the Java client sends fewer records without a key to partitions with long queues (KIP-794)"), \
+    KAFKA_CHOICE_SETTING("partitioner", kafka_partitioners, 0, "how librdkafka chooses the partition of a record"), \
+    KAFKA_NUMBER("sticky.partitioning.linger.ms", 10, 0, \
+        "librdkafka sends records without a key to one partition for this long"), \
+    KAFKA_NUMBER("batch.num.messages", 10000, 1, "maximum number of records in a batch of librdkafka"), \
+    KAFKA_NUMBER("queue.buffering.max.messages", 100000, 0, \
+        "librdkafka refuses a record while it buffers this many; 0: no limit"), \
+    KAFKA_NUMBER("queue.buffering.max.kbytes", 1048576, 1, "librdkafka buffers at most this many KiB of records")
 /* clang-format on */
 
 struct kafka_report { /* The outcome of a batch. */
@@ -80,11 +102,11 @@ enum kafka_producer_phase {
 };
 
 struct kafka_producer_txn {
-    struct kafka_channel channel;
-    struct kafka_channel group; /* To the coordinator of the consumer whose offsets it commits. */
-    uint32_t version;           /* The cluster's transaction.version. */
-    bool started;               /* The coordinator may know of this transaction. */
-    struct kafka_out offsets;   /* Owned, until they are in the transaction. */
+    struct kafka_channel channel; /* Without a transactional.id, only for the producer id. */
+    struct kafka_channel group;   /* To the coordinator of the consumer whose offsets it commits. */
+    uint32_t version;             /* The cluster's transaction.version. */
+    bool started;                 /* The coordinator may know of this transaction. */
+    struct kafka_out offsets;     /* Owned, until they are in the transaction. */
     bool group_added;
     int64_t member;
     int32_t generation;
@@ -98,8 +120,11 @@ struct kafka_producer {
     bool committed;          /* The outcome of the last transaction, once the phase is READY. */
     uint64_t buffered_bytes; /* 0: all records have their reports. */
 
-    uint64_t bugs;     /* enum kafka_producer_bug; the kind may set it after the boot. */
-    uint32_t settings; /* The first of its own. */
+    uint64_t bugs;           /* enum kafka_producer_bug; the kind may set it after the boot. */
+    uint32_t settings;       /* The first of its own, */
+    uint32_t more;           /* and of KAFKA_PRODUCER_MORE_SETTINGS. */
+    uint64_t reserved_bytes; /* Of buffer.memory. */
+    uint64_t buffered_records;
     uint32_t timers;
     uint64_t due_ns;    /* When it next looks for batches to send, */
     uint64_t expiry_ns; /* and for requests and batches that have timed out. */
@@ -110,8 +135,6 @@ struct kafka_producer {
     struct kafka_sticky *sticky; /* By topic. */
     uint64_t blocked_ns; /* Since when the buffer has refused a record, plus 1; 0: it has not. */
     uint64_t created_ns; /* Of the last batch. */
-    uint64_t silent; /* Bit i: broker i did not answer; ask others for metadata before using it. */
-    uint64_t closed; /* With acks=0: it has closed the connection, and not answered since. */
     uint64_t *resume_ns; /* By broker: when its throttling ends. NULL: there was none yet. */
     struct kafka_request *requests; /* In flight. */
     uint32_t request_count, request_capacity;

@@ -13,9 +13,11 @@ struct kafka_pending { /* A batch that waits or is in flight. */
     uint32_t partition; /* Its index (topic_list.h). */
     uint32_t count;
     uint32_t capacity;
-    uint32_t size_bytes; /* Of the values of its records. */
+    uint32_t size_bytes;     /* Of the values of its records. */
+    uint32_t reserved_bytes; /* Of buffer.memory. */
     uint32_t attempts;
-    int32_t sequence; /* -1: none yet. A retry keeps it, and the epoch. */
+    uint32_t free_attempts; /* Those that do not count for `retries`. */
+    int32_t sequence;       /* -1: none yet. A retry keeps it, and the epoch. */
     int32_t epoch;
     bool renumbered;
     bool left_behind;    /* An earlier leader may have a copy. */
@@ -28,7 +30,6 @@ struct kafka_pending { /* A batch that waits or is in flight. */
     uint64_t due_ns;     /* When to send it. */
     uint8_t *values;
     int32_t error;
-    const char *exception;    /* Kafka's name for an error that no broker sent; else NULL. */
     struct kafka_route route; /* Of the last attempt. */
     int64_t offset;
 };
@@ -46,7 +47,9 @@ struct kafka_lane { /* The state for one partition. */
 
 struct kafka_sticky { /* Records without a key go to one partition of their topic, */
     uint32_t partition;
-    uint32_t size_bytes; /* until these reach batch.size. */
+    uint32_t size_bytes; /* until these reach batch.size, */
+    uint64_t until_ns;   /* or in librdkafka until then. */
+    bool chosen;
 };
 
 struct kafka_request { /* In flight. */
@@ -65,6 +68,30 @@ static inline uint64_t setting_ns(const struct kafka_producer *p, const struct s
                                   enum kafka_producer_setting number)
 {
     return kafka_ms(env, p->settings + number);
+}
+
+static inline int64_t more_setting(const struct kafka_producer *p, const struct sim_env *env,
+                                   enum kafka_producer_more number)
+{
+    return sim_setting(env, p->more + number);
+}
+
+static inline bool is_librdkafka(const struct kafka_producer *p)
+{
+    return p->routes.connections.librdkafka;
+}
+
+static inline bool has_rule(const struct kafka_producer *p, enum kafka_rule rule)
+{
+    return kafka_has_rule(p->routes.connections.rules, rule);
+}
+
+/* When a batch expires. In librdkafka a timeout of 0 means never. */
+static inline uint64_t expiry_ns(const struct kafka_producer *p, const struct sim_env *env,
+                                 const struct kafka_pending *batch)
+{
+    const uint64_t limit_ns = setting_ns(p, env, KAFKA_PRODUCER_DELIVERY_TIMEOUT);
+    return limit_ns > 0 ? batch->created_ns + limit_ns : SIM_NEVER;
 }
 
 /* 0, 1, or -1 for all. */
@@ -120,10 +147,21 @@ uint32_t kafka_producer_traits(const struct kafka_producer *p,
 /* Move the second half of a batch's records to a new batch after it. */
 void kafka_producer_split(struct kafka_producer *p, struct sim_env *env,
                           struct kafka_pending *batch);
+/* Has the batch, which may be NULL, room for a record? */
+bool kafka_producer_takes_more(const struct kafka_producer *p, const struct sim_env *env,
+                               const struct kafka_pending *batch, uint32_t size_bytes);
 void kafka_producer_know_topics(struct kafka_producer *p, struct sim_env *env);
 void kafka_producer_finish(struct kafka_producer *p, struct sim_env *env,
                            struct kafka_pending *batch, int error);
 void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env);
+
+/* partitioner.c */
+/* The index of the partition for the next record; `size_bytes`: of its value. */
+uint32_t kafka_producer_partition(struct kafka_producer *p, struct sim_env *env, uint32_t topic,
+                                  uint64_t key, uint32_t size_bytes);
+/* A record without a key was added to `batch`. */
+void kafka_producer_stick(struct kafka_producer *p, uint32_t topic,
+                          const struct kafka_pending *batch, uint32_t size_bytes);
 
 /* retries.c */
 void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
@@ -135,10 +173,11 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env);
 bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
                                 const struct sim_event *event);
 void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *env,
-                                      uint32_t broker);
+                                      uint32_t broker, int error);
 void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *env);
 
 /* producer_txn.c */
+void kafka_producer_ask_for_id(struct kafka_producer *p, struct sim_env *env);
 void kafka_producer_txn_boot(struct kafka_producer *p, struct sim_env *env);
 void kafka_producer_txn_advance(struct kafka_producer *p, struct sim_env *env);
 bool kafka_producer_txn_event(struct kafka_producer *p, struct sim_env *env,

@@ -29,6 +29,13 @@ static bool ask(struct kafka_producer *p, struct sim_env *env, uint32_t message,
     return true;
 }
 
+void kafka_producer_ask_for_id(struct kafka_producer *p, struct sim_env *env)
+{
+    if (!p->transactional) {
+        (void)ask(p, env, KAFKA_INIT_PRODUCER_ID, INT32_MAX);
+    }
+}
+
 /* False if all partitions are registered. A request is repeated even after an error, because only
  * its answer shows that there is a transaction to abort. */
 static bool add_partitions(struct kafka_producer *p, struct sim_env *env)
@@ -162,18 +169,23 @@ bool kafka_producer_txn_event(struct kafka_producer *p, struct sim_env *env,
     int error = KAFKA_NONE;
     enum kafka_channel_news news =
         kafka_channel_event(&p->txn.channel, env, event, &error, &answer);
-    if (news == KAFKA_CHANNEL_ANSWERED && error) {
+    if (news == KAFKA_CHANNEL_ANSWERED && !p->transactional) {
+        p->id = error ? -1 : kafka_take64(&answer);
+    } else if (news == KAFKA_CHANNEL_ANSWERED && error) {
         fail(p, env, error);
     } else if (news == KAFKA_CHANNEL_ANSWERED) {
         take_answer(p, env, &answer);
     } else if (news == KAFKA_CHANNEL_IGNORED) {
         news = kafka_channel_event(&p->txn.group, env, event, &error, &answer);
-        if (news == KAFKA_CHANNEL_ANSWERED) {
+        if (news == KAFKA_CHANNEL_ANSWERED &&
+            (error == KAFKA_INVALID_PRODUCER_EPOCH || error == KAFKA_PRODUCER_FENCED)) {
+            fail(p, env, KAFKA_PRODUCER_FENCED);
+        } else if (news == KAFKA_CHANNEL_ANSWERED) {
             p->error = p->error ? p->error : error;
             forget_offsets(p, env);
         }
     }
-    if (news == KAFKA_CHANNEL_TIMED_OUT) {
+    if (news == KAFKA_CHANNEL_TIMED_OUT && p->transactional) {
         kafka_producer_observe(p, env, NULL, (struct kafka_observation){.what = KAFKA_SAW_TIMEOUT});
     }
     return news != KAFKA_CHANNEL_IGNORED;
@@ -234,11 +246,12 @@ void kafka_producer_txn_boot(struct kafka_producer *p, struct sim_env *env)
     char name[128];
     const char *id = sim_setting_text(env, p->settings + KAFKA_PRODUCER_TRANSACTIONAL_ID);
     p->transactional = *id != '\0';
+    (void)snprintf(name, sizeof name, "%.100s-%u", id, sim_self(env) - sim_group_member(env, 0));
+    kafka_channel_boot(&p->txn.channel, env, &p->routes.connections,
+                       p->transactional && sim_group_size(env) > 1 ? name : id,
+                       p->transactional ? KAFKA_TO_TRANSACTIONS : KAFKA_TO_ANY_BROKER);
+    kafka_channel_boot(&p->txn.group, env, &p->routes.connections, "", KAFKA_TO_GROUP);
     if (p->transactional) {
-        (void)snprintf(name, sizeof name, "%.100s-%u", id,
-                       sim_self(env) - sim_group_member(env, 0));
-        kafka_channel_boot(&p->txn.channel, env, sim_group_size(env) == 1 ? id : name, true);
-        kafka_channel_boot(&p->txn.group, env, "", false);
         kafka_producer_restart(p, env);
     }
 }

@@ -9,6 +9,7 @@ static uint32_t meaning_of(int error)
     switch (error) {
     case KAFKA_NOT_LEADER_OR_FOLLOWER:
     case KAFKA_NETWORK_EXCEPTION:
+    case KAFKA_RD_TRANSPORT:
     case KAFKA_KAFKA_STORAGE_ERROR:
         return RETRIABLE | STALE_ROUTE | IN_DOUBT;
     case KAFKA_UNKNOWN_TOPIC_OR_PARTITION:
@@ -16,6 +17,7 @@ static uint32_t meaning_of(int error)
     case KAFKA_FENCED_LEADER_EPOCH:
         return RETRIABLE | STALE_ROUTE;
     case KAFKA_REQUEST_TIMED_OUT:
+    case KAFKA_RD_TIMED_OUT:
     case KAFKA_NOT_ENOUGH_REPLICAS_AFTER_APPEND:
         return RETRIABLE | IN_DOUBT;
     case KAFKA_CORRUPT_MESSAGE:
@@ -30,21 +32,11 @@ static uint32_t meaning_of(int error)
     }
 }
 
-static bool has_rule(const struct sim_env *env, enum kafka_rule rule)
-{
-    return kafka_has_rule(kafka_rules(sim_setting(env, KAFKA_CLIENT_VERSION)), rule);
-}
-
 static void try_again(struct kafka_producer *p, struct sim_env *env, struct kafka_pending *batch)
 {
-    const uint64_t most_ns = setting_ns(p, env, KAFKA_PRODUCER_BACKOFF_MAX);
-    const uint32_t doubled = batch->attempts < 10 ? batch->attempts - 1 : 10;
-    uint64_t pause_ns = kafka_ms(env, KAFKA_CLIENT_BACKOFF);
-    if (has_rule(env, KAFKA_RULE_EXPONENTIAL_BACKOFF)) {
-        pause_ns = pause_ns << doubled < most_ns ? pause_ns << doubled : most_ns;
-        pause_ns = pause_ns * 4 / 5 + sim_random_between(env, 0, pause_ns * 2 / 5);
-    }
-    batch->due_ns = sim_monotonic_ns(env) + pause_ns;
+    const uint32_t counted = batch->attempts - batch->free_attempts;
+    batch->due_ns = sim_monotonic_ns(env) +
+                    kafka_backoff_ns(&p->routes.connections, env, counted > 0 ? counted - 1 : 0);
     kafka_producer_wake_at(p, env, batch->due_ns);
 }
 
@@ -139,11 +131,10 @@ void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
         kafka_producer_observe(p, env, batch,
                                (struct kafka_observation){.what = KAFKA_SAW_REFUSAL});
     }
-    if (error == KAFKA_MESSAGE_TOO_LARGE && batch->count > 1) {
+    if (error == KAFKA_MESSAGE_TOO_LARGE && batch->count > 1 && !is_librdkafka(p)) {
         kafka_producer_log(p, env, batch, error, false);
         /* Older releases split by batch.size, which gives the same batch again (KAFKA-8350). */
-        (has_rule(env, KAFKA_RULE_SPLIT_IN_HALVES) ? kafka_producer_split : try_again)(p, env,
-                                                                                       batch);
+        (has_rule(p, KAFKA_RULE_SPLIT_IN_HALVES) ? kafka_producer_split : try_again)(p, env, batch);
         return;
     }
     if (error == KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER) {
@@ -156,7 +147,11 @@ void kafka_producer_end_attempt(struct kafka_producer *p, struct sim_env *env,
         const int32_t last = (int32_t)(((uint32_t)batch->sequence + batch->count - 1) & INT32_MAX);
         lane->last_acked = last > lane->last_acked ? last : lane->last_acked;
     }
-    if ((meaning & RETRIABLE) && batch->attempts <= setting(p, env, KAFKA_PRODUCER_RETRIES)) {
+    /* librdkafka does not count an attempt at the wrong broker. */
+    batch->free_attempts += is_librdkafka(p) && (meaning & STALE_ROUTE) &&
+                            error != KAFKA_RD_TRANSPORT && error != KAFKA_KAFKA_STORAGE_ERROR;
+    if ((meaning & RETRIABLE) &&
+        batch->attempts - batch->free_attempts <= setting(p, env, KAFKA_PRODUCER_RETRIES)) {
         kafka_producer_log(p, env, batch, error, false);
         try_again(p, env, batch);
     } else {

@@ -3,37 +3,75 @@
 
 #include <stdio.h>
 
-#define ANSWER_NS SIM_S /* Without an answer, another broker is asked after this. */
+#define SCAN_NS SIM_S /* librdkafka looks this often for partitions whose leader is down. */
 
 /* There is a request for each topic. Its number consists of the timer and the topic. */
-void kafka_routes_ask(struct kafka_routes *routes, struct sim_env *env)
+static void ask(struct kafka_routes *routes, struct sim_env *env)
 {
-    uint8_t request[4 + KAFKA_TOPIC_NAME] = {0};
+    struct kafka_connections *n = &routes->connections;
     const char *names = sim_setting_text(env, routes->setting);
-    const uint32_t count = sim_group_size_of(env, routes->brokers);
-    /* Not the broker that did not answer. */
-    const uint32_t others = routes->asking && count > 1 ? count - 1 : count;
-    const uint32_t broker =
-        (routes->asked + 1 + (uint32_t)sim_random_between(env, 0, others - 1)) % count;
+    const uint32_t broker = kafka_connect_any(n, env);
     routes->asking = true;
+    routes->connects = broker == SIM_NOBODY;
+    if (routes->connects) {
+        return;
+    }
+    uint8_t request[4 + KAFKA_TOPIC_NAME] = {0};
+    n->links[broker].load++;
     routes->in_flight = true;
+    routes->repeats++;
     routes->asked = broker;
     routes->awaited = 0;
     for (uint32_t t = 0;
          t < KAFKA_CLIENT_TOPICS && kafka_topic_listed(names, t, (char *)request + 4); t++) {
         routes->awaited |= 1u << t;
         sim_put32(request, routes->timer * KAFKA_CLIENT_TOPICS + t);
-        sim_send_as(env, kafka_routes_node(routes, env, broker), &kafka_protocol, KAFKA_METADATA,
-                    request, sizeof request);
+        sim_send_as(env, kafka_link_node(n, env, broker), &kafka_protocol, KAFKA_METADATA, request,
+                    sizeof request);
     }
-    sim_timer_set(env, routes->timer, ANSWER_NS);
+    sim_timer_set(env, routes->timer, kafka_timeout_ns(n, env));
+}
+
+static void end_request(struct kafka_routes *routes, const struct sim_env *env)
+{
+    routes->connections.links[routes->asked].load -= routes->in_flight;
+    routes->in_flight = false;
+    routes->answered_ns = sim_monotonic_ns(env);
+}
+
+/* The pause since the last answer grows while answers bring no news. */
+static void ask_soon(struct kafka_routes *routes, struct sim_env *env)
+{
+    const uint64_t since_ns = sim_monotonic_ns(env) - routes->answered_ns;
+    const uint64_t pause_ns =
+        kafka_backoff_ns(&routes->connections, env,
+                         routes->count > 0 && routes->repeats > 0 ? routes->repeats - 1 : 0);
+    routes->asking = true;
+    sim_timer_set(env, routes->timer, pause_ns > since_ns ? pause_ns - since_ns : 0);
 }
 
 void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env)
 {
     if (!routes->asking) {
-        routes->asking = true;
-        sim_timer_set(env, routes->timer, kafka_ms(env, KAFKA_CLIENT_BACKOFF));
+        ask_soon(routes, env);
+    }
+}
+
+void kafka_routes_lost(struct kafka_routes *routes, struct sim_env *env, uint32_t link)
+{
+    const struct kafka_connections *n = &routes->connections;
+    if (routes->in_flight && routes->asked == link) {
+        end_request(routes, env);
+        ask_soon(routes, env);
+    } else if (!n->librdkafka || n->links[link].failures == 1) {
+        kafka_routes_doubt(routes, env);
+    }
+}
+
+void kafka_routes_resume(struct kafka_routes *routes, struct sim_env *env)
+{
+    if (routes->connects) {
+        ask(routes, env);
     }
 }
 
@@ -95,12 +133,37 @@ static bool take_leaders(struct kafka_routes *routes, struct sim_env *env, uint3
         }
         struct kafka_route *route = &routes->list[kafka_routes_index(routes, topic, number)];
         /* Some brokers have older metadata (KAFKA-7738). */
-        if (epoch >= route->epoch && leader < (int32_t)sim_group_size_of(env, routes->brokers)) {
+        if (epoch >= route->epoch && leader < (int32_t)routes->connections.count) {
+            routes->repeats = epoch > route->epoch ? 0 : routes->repeats;
             *route = (struct kafka_route){leader, epoch};
         }
         complete = complete && route->leader >= 0;
     }
     return complete;
+}
+
+static bool has_dead_leader(const struct kafka_routes *routes)
+{
+    for (uint32_t i = 0; i < routes->count; i++) {
+        const int32_t leader = routes->list[i].leader;
+        if (leader >= 0 && kafka_is_down(&routes->connections, (uint32_t)leader)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void plan_next_request(struct kafka_routes *routes, struct sim_env *env)
+{
+    const uint64_t age_ns = kafka_ms(env, KAFKA_CLIENT_METADATA_AGE);
+    routes->asking = routes->connects = false;
+    if (routes->awaited != 0 || age_ns <= kafka_ms(env, KAFKA_CLIENT_BACKOFF)) {
+        routes->repeats = routes->awaited ? routes->repeats : 0;
+        ask_soon(routes, env);
+    } else {
+        const bool scans = routes->connections.librdkafka && has_dead_leader(routes);
+        sim_timer_set(env, routes->timer, scans && SCAN_NS < age_ns ? SCAN_NS : age_ns);
+    }
 }
 
 /* False if the answer is for another part of this node. */
@@ -121,10 +184,8 @@ static bool take_answer(struct kafka_routes *routes, struct sim_env *env,
     if (!kafka_topic_listed(sim_setting_text(env, routes->setting), routes->topic_count, next)) {
         routes->count = kafka_topic_start(&routes->topics, routes->topics.count);
     }
-    routes->asking = routes->awaited != 0;
-    routes->in_flight = false;
-    sim_timer_set(env, routes->timer,
-                  kafka_ms(env, routes->asking ? KAFKA_CLIENT_BACKOFF : KAFKA_CLIENT_METADATA_AGE));
+    end_request(routes, env);
+    plan_next_request(routes, env);
     return true;
 }
 
@@ -132,24 +193,26 @@ bool kafka_routes_event(struct kafka_routes *routes, struct sim_env *env,
                         const struct sim_event *event)
 {
     if (event->kind == SIM_EVENT_TIMER && event->timer == routes->timer) {
-        kafka_routes_ask(routes, env);
-    } else if (event->kind == SIM_EVENT_CLOSED && routes->in_flight &&
-               kafka_routes_place(routes, env, event->from) == routes->asked) {
-        routes->in_flight = false; /* Further refusals must not postpone the next request. */
-        sim_timer_set(env, routes->timer, kafka_ms(env, KAFKA_CLIENT_BACKOFF));
-    } else if (event->kind == SIM_EVENT_MESSAGE && event->message_kind == KAFKA_METADATA_RESPONSE &&
-               routes->asking) {
+        if (routes->in_flight) {
+            kafka_disconnect(&routes->connections, env, routes->asked);
+        } else {
+            ask(routes, env);
+        }
+    } else if (event->kind == SIM_EVENT_MESSAGE && event->message_kind == KAFKA_METADATA_RESPONSE) {
         return take_answer(routes, env, event);
     }
     return false;
 }
 
-void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic)
+void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic,
+                       uint32_t load_max)
 {
-    routes->brokers = (uint32_t)sim_setting(env, KAFKA_CLIENT_SERVERS);
+    kafka_connections_boot(&routes->connections, env, load_max);
     routes->setting = topic;
     routes->timer = sim_timers(env, 1);
-    kafka_routes_ask(routes, env);
+    if (routes->connections.links) {
+        ask(routes, env);
+    }
 }
 
 uint32_t kafka_routes_index(const struct kafka_routes *routes, uint32_t topic, uint32_t number)

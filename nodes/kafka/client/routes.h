@@ -3,7 +3,7 @@
 #ifndef NODES_KAFKA_CLIENT_ROUTES_H
 #define NODES_KAFKA_CLIENT_ROUTES_H
 
-#include "nodes/kafka/client/client.h"
+#include "nodes/kafka/client/connections.h"
 #include "nodes/kafka/common/errors.h"
 #include "nodes/kafka/common/protocol.h"
 #include "nodes/kafka/metadata/narrate.h"
@@ -14,11 +14,14 @@ struct kafka_route {
 };
 
 struct kafka_routes {
-    uint32_t brokers; /* The brokers' group. */
+    struct kafka_connections connections;
     uint32_t setting; /* It names the topics. */
     uint32_t timer;
     bool asking;
     bool in_flight;           /* The timer waits for an answer, not for the end of a backoff. */
+    bool connects;            /* The request is due, but no connection is ready. */
+    uint32_t repeats;         /* Requests since the last answer with news. */
+    uint64_t answered_ns;     /* When the last one ended. */
     uint32_t asked;           /* The broker asked last, */
     uint32_t awaited;         /* and a bit for each topic that it has not described yet. */
     uint32_t count;           /* Of partitions; 0 until all topics are known. */
@@ -32,12 +35,16 @@ struct kafka_routes {
     uint32_t previous_count; /* `count` before the last answer. */
 };
 
-void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic);
-void kafka_routes_ask(struct kafka_routes *routes, struct sim_env *env); /* Now. */
+/* `load_max`: as in struct kafka_connections. */
+void kafka_routes_boot(struct kafka_routes *routes, struct sim_env *env, uint32_t topic,
+                       uint32_t load_max);
+/* A connection has ended. */
+void kafka_routes_lost(struct kafka_routes *routes, struct sim_env *env, uint32_t link);
+/* Send the request that waits for a connection, if there is one. */
+void kafka_routes_resume(struct kafka_routes *routes, struct sim_env *env);
 /* A route seems wrong: refresh the metadata after the backoff, unless a request is in flight. */
 void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env);
-/* Handle an event; true if the routes have changed. A closed connection also concerns the other
- * parts of the node. */
+/* Handle an event; true if the routes have changed. */
 bool kafka_routes_event(struct kafka_routes *routes, struct sim_env *env,
                         const struct sim_event *event);
 
@@ -49,17 +56,5 @@ void *kafka_extend(struct sim_env *env, void *array, size_t old_bytes, size_t ne
 /* "orders-3" */
 struct kafka_words kafka_routes_name(const struct kafka_routes *routes, const struct sim_env *env,
                                      uint32_t index);
-
-static inline uint32_t kafka_routes_node(const struct kafka_routes *routes,
-                                         const struct sim_env *env, uint32_t broker)
-{
-    return sim_group_member_of(env, routes->brokers, broker);
-}
-/* The place of a node among the brokers, or a number that is too large. */
-static inline uint32_t kafka_routes_place(const struct kafka_routes *routes,
-                                          const struct sim_env *env, uint32_t node)
-{
-    return node - sim_group_member_of(env, routes->brokers, 0);
-}
 
 #endif

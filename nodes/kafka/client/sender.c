@@ -2,6 +2,7 @@
 #include "nodes/kafka/client/producer_internal.h"
 
 #define PRODUCE_BYTES 32768
+#define IN_FLIGHT_MAX 1000 /* Whatever the setting allows, the buffers of the sockets fill up. */
 
 /* For idempotent producers. After a failure send one batch at a time, so that none overtakes
  * another; and assign no new sequence numbers while the next one is uncertain. */
@@ -34,9 +35,11 @@ static struct kafka_pending *ready_batch(const struct kafka_producer *p, const s
         (p->transactional && p->txn.version < 2 && !lane->joined)) {
         return NULL;
     }
-    /* A new leader is tried at once (KIP-951). */
-    const bool moved = batch->attempts > 0 && p->routes.list[partition].epoch > batch->route.epoch;
-    if (batch->due_ns > now_ns && !moved) {
+    const bool hurries = batch->attempts == 0
+                             ? p->blocked_ns != 0
+                             : p->routes.list[partition].epoch > batch->route.epoch &&
+                                   has_rule(p, KAFKA_RULE_RETRY_AT_NEW_LEADER) && !is_librdkafka(p);
+    if (batch->due_ns > now_ns && !hurries) {
         *next_ns = batch->due_ns < *next_ns ? batch->due_ns : *next_ns;
         return NULL;
     }
@@ -71,31 +74,40 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
     kafka_batch_write(out, &sent);
 }
 
-static uint32_t in_flight(const struct kafka_producer *p, uint32_t broker)
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < p->request_count; i++) {
-        count += p->requests[i].broker == broker;
-    }
-    return count;
-}
-
-static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker)
+/* `expiry_ns`: of its first batch, which in librdkafka also ends the request. */
+static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
+                             uint64_t expiry_ns)
 {
     if (!node_grow(env, &p->requests, &p->request_capacity, p->request_count,
                    sizeof *p->requests)) {
         return false;
     }
-    const uint64_t deadline_ns =
-        sim_monotonic_ns(env) + kafka_ms(env, KAFKA_CLIENT_REQUEST_TIMEOUT);
+    uint64_t deadline_ns = sim_monotonic_ns(env) + kafka_timeout_ns(&p->routes.connections, env);
+    deadline_ns = is_librdkafka(p) && expiry_ns < deadline_ns ? expiry_ns : deadline_ns;
+    p->routes.connections.links[broker].load++;
     p->requests[p->request_count++] =
         (struct kafka_request){p->request_number, broker, deadline_ns};
     kafka_producer_expire_at(p, env, deadline_ns);
     return true;
 }
 
-/* One request to a broker with a batch of each partition that it leads. True if more batches may
- * be ready. */
+/* The partition with the oldest batch that is due at a broker; lane_count() if there is none. */
+static uint32_t longest_waiting(const struct kafka_producer *p, const struct sim_env *env,
+                                uint32_t broker, uint64_t *next_ns)
+{
+    const struct kafka_pending *oldest = NULL;
+    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
+        const struct kafka_pending *batch =
+            p->routes.list[i].leader == (int32_t)broker
+                ? ready_batch(p, env, i, sim_monotonic_ns(env), next_ns)
+                : NULL;
+        oldest = batch && (!oldest || batch->created_ns < oldest->created_ns) ? batch : oldest;
+    }
+    return oldest ? oldest->partition : lane_count(p);
+}
+
+/* One request to a broker with a batch of each partition that it leads; in librdkafka, of one
+ * partition. True if more batches may be ready. */
 static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
                     uint64_t *next_ns)
 {
@@ -109,8 +121,12 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     kafka_put64(&out, (int64_t)p->txn.channel.key);
     kafka_put32(&out, p->txn.channel.hash);
     const uint32_t header = out.size;
-    bool more = false;
-    for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
+    const uint32_t first =
+        is_librdkafka(p) ? longest_waiting(p, env, broker, next_ns) : next_busy(p, 0);
+    const uint32_t end = is_librdkafka(p) && first < lane_count(p) ? first + 1 : lane_count(p);
+    uint64_t expires_ns = SIM_NEVER;
+    bool more = is_librdkafka(p);
+    for (uint32_t i = first; i < end; i = next_busy(p, i + 1)) {
         const struct kafka_route *route = &p->routes.list[i];
         struct kafka_pending *batch =
             route->leader == (int32_t)broker ? ready_batch(p, env, i, now_ns, next_ns) : NULL;
@@ -119,6 +135,7 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
             continue;
         }
         more = more || batch->next;
+        expires_ns = expiry_ns(p, env, batch);
         put_batch(p, &out, batch);
         if (batch->attempts++ == 0) {
             kafka_producer_observe(
@@ -139,41 +156,40 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     p->request_number++;
     p->txn.started = true;
     if (acks != 0) {
-        (void)remember_request(p, env, broker);
+        (void)remember_request(p, env, broker, expires_ns);
     }
-    kafka_send(env, kafka_routes_node(&p->routes, env, broker), KAFKA_PRODUCE, &out);
+    kafka_send(env, kafka_link_node(&p->routes.connections, env, broker), KAFKA_PRODUCE, &out);
     return more;
 }
 
 void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
 {
-    const uint32_t most = (uint32_t)setting(p, env, KAFKA_PRODUCER_IN_FLIGHT);
+    struct kafka_connections *n = &p->routes.connections;
+    const int64_t most = setting(p, env, KAFKA_PRODUCER_IN_FLIGHT);
     const uint64_t now_ns = sim_monotonic_ns(env);
     uint64_t next_ns = SIM_NEVER;
+    n->load_max = most < IN_FLIGHT_MAX ? (uint32_t)most : IN_FLIGHT_MAX;
     kafka_producer_resolve(p);
     if (p->transactional) {
         kafka_producer_txn_advance(p, env);
     }
     if (is_idempotent(p, env) && p->id < 0) {
+        kafka_producer_ask_for_id(p, env);
         return;
     }
-    uint64_t wanted = 0; /* The leaders of batches that wait. */
-    uint64_t ready = 0;  /* Those with a batch that is due. */
+    uint64_t ready = 0; /* The leaders of batches that are due. */
     for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         const uint64_t leader = kafka_bit(p->routes.list[i].leader);
-        wanted |= leader;
         ready |= (leader & ~ready) && ready_batch(p, env, i, now_ns, &next_ns) ? leader : 0;
     }
-    if (wanted & (p->closed | p->silent)) {
-        kafka_routes_doubt(&p->routes, env);
-    }
-    for (ready &= ~(p->closed | p->silent); ready; ready &= ready - 1) {
+    for (; ready; ready &= ready - 1) {
         const uint32_t broker = (uint32_t)__builtin_ctzll(ready);
         if (p->resume_ns && p->resume_ns[broker] > now_ns) {
             kafka_producer_wake_at(p, env, p->resume_ns[broker]);
             continue;
         }
-        while (in_flight(p, broker) < most && send_to(p, env, broker, &next_ns)) {
+        while (kafka_connect(n, env, broker) && n->links[broker].load < n->load_max &&
+               send_to(p, env, broker, &next_ns)) {
         }
     }
     if (next_ns != SIM_NEVER) {
@@ -185,6 +201,7 @@ static bool forget_request(struct kafka_producer *p, int32_t number)
 {
     for (uint32_t i = 0; i < p->request_count; i++) {
         if (p->requests[i].number == number) {
+            p->routes.connections.links[p->requests[i].broker].load--;
             p->requests[i] = p->requests[--p->request_count];
             return true;
         }
@@ -224,8 +241,8 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
     struct node_in in = node_in(event->data, event->size_bytes);
     const int32_t number = kafka_take32(&in);
     const int32_t throttle_ms = kafka_take32(&in);
-    if (throttle_ms > 0) { /* Also in a late answer, because retries use the same connection. */
-        throttle(p, env, kafka_routes_place(&p->routes, env, event->from),
+    if (throttle_ms > 0) {
+        throttle(p, env, kafka_broker_place(&p->routes.connections, env, event->from),
                  (uint64_t)throttle_ms * SIM_MS);
     }
     if (!forget_request(p, number)) {
@@ -249,24 +266,24 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
     return true;
 }
 
-static void fail_request(struct kafka_producer *p, struct sim_env *env, int32_t number)
+static void fail_request(struct kafka_producer *p, struct sim_env *env, int32_t number, int error)
 {
     (void)forget_request(p, number);
     for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
         struct kafka_pending *batch = carried(p, i, number);
         if (batch) {
-            kafka_producer_end_attempt(p, env, batch, KAFKA_NETWORK_EXCEPTION);
+            kafka_producer_end_attempt(p, env, batch, error);
         }
     }
 }
 
 /* Batches in flight to that broker may or may not have been written. */
 void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *env,
-                                      uint32_t broker)
+                                      uint32_t broker, int error)
 {
     for (uint32_t i = 0; i < p->request_count;) {
         if (p->requests[i].broker == broker) {
-            fail_request(p, env, p->requests[i].number);
+            fail_request(p, env, p->requests[i].number, error);
         } else {
             i++;
         }
@@ -277,16 +294,13 @@ void kafka_producer_connection_closed(struct kafka_producer *p, struct sim_env *
 void kafka_producer_expire_requests(struct kafka_producer *p, struct sim_env *env)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
-    for (uint32_t i = 0; i < p->request_count;) {
-        const struct kafka_request request = p->requests[i++];
-        if (request.deadline_ns <= now_ns) {
+    for (uint32_t i = 0; i < p->request_count; i++) {
+        if (p->requests[i].deadline_ns <= now_ns) {
             kafka_producer_observe(p, env, NULL,
                                    (struct kafka_observation){.what = KAFKA_SAW_TIMEOUT});
-            p->silent |= UINT64_C(1) << request.broker;
-            kafka_producer_connection_closed(p, env, request.broker);
-            i = 0;
+            kafka_disconnect(&p->routes.connections, env, p->requests[i].broker);
         } else {
-            kafka_producer_expire_at(p, env, request.deadline_ns);
+            kafka_producer_expire_at(p, env, p->requests[i].deadline_ns);
         }
     }
 }

@@ -8,6 +8,11 @@ const char *kafka_error_name(int error)
         return #name;
         KAFKA_ERRORS(E)
 #undef E
+#define C(name, code, text)                                                                        \
+    case (code):                                                                                   \
+        return text;
+        KAFKA_CLIENT_ERRORS(C)
+#undef C
     default:
         return "UNKNOWN";
     }

@@ -62,8 +62,22 @@
     E(DUPLICATE_VOTER, 126)                                                                        \
     E(VOTER_NOT_FOUND, 127)
 
+/* Failures that a client finds by itself. Kafka's protocol has no numbers for them. */
+#define KAFKA_CLIENT_ERRORS(C)                                                                     \
+    C(EXPIRED, 1000, "TimeoutException (delivery.timeout.ms)")                                     \
+    C(BUFFER_EXHAUSTED, 1001, "BufferExhaustedException (max.block.ms)")                           \
+    C(RECORD_TOO_LARGE, 1002, "RecordTooLargeException (max.request.size)")                        \
+    C(DISCONNECTED, 1003, "DisconnectException")                                                   \
+    C(RD_TRANSPORT, 1004, "_TRANSPORT")                                                            \
+    C(RD_TIMED_OUT, 1005, "_TIMED_OUT")                                                            \
+    C(RD_MSG_TIMED_OUT, 1008, "_MSG_TIMED_OUT (message.timeout.ms)")                               \
+    C(RD_QUEUE_FULL, 1009, "_QUEUE_FULL")                                                          \
+    C(RD_MSG_SIZE_TOO_LARGE, 1010, "MSG_SIZE_TOO_LARGE (message.max.bytes)")
+
 #define E(name, code) KAFKA_##name = (code),
-enum kafka_error { KAFKA_ERRORS(E) };
+#define C(name, code, text) E(name, code)
+enum kafka_error { KAFKA_ERRORS(E) KAFKA_CLIENT_ERRORS(C) };
+#undef C
 #undef E
 
 const char *kafka_error_name(int error);

@@ -24,6 +24,7 @@ enum kafka_observed {
     KAFKA_SAW_POLL,         /* batch, index, count, offset, traits */
     KAFKA_SAW_PROCESSING,   /* partition, offset, count, traits */
     KAFKA_SAW_RESET,        /* partition, error: the position jumps. */
+    KAFKA_SAW_SKIP,         /* partition: an operator has reset its offset. */
     KAFKA_SAW_ASSIGNMENT,   /* partition */
     KAFKA_SAW_REVOCATION,   /* partition */
     KAFKA_SAW_JOINING,      /* It has no assignment from now on. */

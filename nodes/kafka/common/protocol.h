@@ -42,7 +42,9 @@
     M(FETCH_SNAPSHOT, "FetchSnapshot")                                                             \
     M(VOTE, "Vote")                                                                                \
     M(BEGIN_QUORUM_EPOCH, "BeginQuorumEpoch")                                                      \
-    M(END_QUORUM_EPOCH, "EndQuorumEpoch")
+    M(END_QUORUM_EPOCH, "EndQuorumEpoch")                                                          \
+    M(API_VERSIONS, "ApiVersions")                                                                 \
+    M(ALLOCATE_PRODUCER_IDS, "AllocateProducerIds")
 
 /* A request, and its answer: KAFKA_FETCH, KAFKA_FETCH_RESPONSE. */
 #define M(symbol, name) KAFKA_##symbol, KAFKA_##symbol##_RESPONSE,

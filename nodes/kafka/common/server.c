@@ -2,10 +2,11 @@
 
 #include "nodes/kafka/common/wire.h"
 
-#define KAFKA_LONG(setting, default_value, least, text)                                            \
+#define KAFKA_TIME(setting, low_ms, high_ms, text)                                                 \
     {                                                                                              \
-        .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
-        .minimum = least, .maximum = KAFKA_UNLIMITED, .summary = text                              \
+        .name = setting, .type = SIM_SETTING_DURATION_RANGE,                                       \
+        .standard = {(low_ms)*SIM_MS, (high_ms)*SIM_MS}, .maximum = 86400 * SIM_S,                 \
+        .summary = "a setting of the model, not Kafka: " text                                      \
     }
 #define KAFKA_ONE_OF(setting, words, text)                                                         \
     {                                                                                              \

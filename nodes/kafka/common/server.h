@@ -13,11 +13,4 @@ enum kafka_server_setting {
 
 extern const struct sim_setting kafka_server_settings[KAFKA_SET_COUNT];
 
-/* The delay until a periodic task first runs. It is random, as in a cluster that has been running
- * for an unknown time, so that the same fault meets another phase in each seed. */
-static inline uint64_t kafka_phase(struct sim_env *env, uint64_t period_ns)
-{
-    return sim_random_between(env, 0, period_ns);
-}
-
 #endif

@@ -17,6 +17,11 @@ extern const struct sim_configuration kafka_client_configuration; /* For a kind 
         .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
         .minimum = least, .maximum = INT32_MAX, .summary = text                                    \
     }
+#define KAFKA_LONG(setting, default_value, least, text)                                            \
+    {                                                                                              \
+        .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
+        .minimum = least, .maximum = KAFKA_UNLIMITED, .summary = text                              \
+    }
 #define KAFKA_FLAG(setting, default_value, text)                                                   \
     {                                                                                              \
         .name = setting, .type = SIM_SETTING_BOOL, .standard = {default_value, default_value},     \
@@ -43,6 +48,20 @@ extern const struct sim_configuration kafka_client_configuration; /* For a kind 
 static inline uint64_t kafka_ms(const struct sim_env *env, uint32_t setting)
 {
     return (uint64_t)sim_setting(env, setting) * SIM_MS;
+}
+
+/* The delay until a periodic task first runs. It is random, as in a cluster that has been running
+ * for an unknown time, so that the same fault meets another phase in each seed. */
+static inline uint64_t kafka_phase(struct sim_env *env, uint64_t period_ns)
+{
+    return sim_random_between(env, 0, period_ns);
+}
+
+/* Draw a time from a setting that is a range. */
+static inline uint64_t kafka_draw_ns(struct sim_env *env, uint32_t setting)
+{
+    const struct sim_value range = sim_setting_range(env, setting);
+    return range.high > 0 ? sim_random_between(env, (uint64_t)range.low, (uint64_t)range.high) : 0;
 }
 
 #endif

@@ -20,18 +20,22 @@ static const struct {
     uint16_t before; /* The release that changed it. */
     int64_t value;   /* Of a choice: its index. */
 } old_defaults[] = {
-    {"unclean.leader.election.enable", 11, 1},    /* KIP-106 */
-    {"group.initial.rebalance.delay.ms", 11, 0},  /* KIP-134 */
-    {"zookeeper.max.in.flight.requests", 101, 1}, /* KIP-214 */
-    {"retries", 201, 0},                          /* KIP-91 */
-    {"replica.lag.time.max.ms", 205, 10000},      /* KIP-537 */
-    {"zookeeper.session.timeout.ms", 205, 6000},  /* KIP-537 */
-    {"acks", 300, 1},                             /* KIP-679 */
-    {"enable.idempotence", 300, 0},               /* KIP-679 */
-    {"session.timeout.ms", 300, 10000},           /* KIP-735 */
-    {"linger.ms", 400, 0},                        /* KIP-1030 */
-    {"transaction.version", 400, 1},              /* KIP-890 */
-    {"eligible.leader.replicas.version", 401, 0}, /* KIP-966 */
+    {"unclean.leader.election.enable", 11, 1},                                   /* KIP-106 */
+    {"group.initial.rebalance.delay.ms", 11, 0},                                 /* KIP-134 */
+    {"zookeeper.max.in.flight.requests", 101, 1},                                /* KIP-214 */
+    {"offsets.retention.minutes", 200, 1440},                                    /* KIP-186 */
+    {"group.max.session.timeout.ms", 203, 300000},                               /* KIP-345 */
+    {"message.max.bytes", 205, 1000012},                                         /* KAFKA-4203 */
+    {"transaction.abort.timed.out.transaction.cleanup.interval.ms", 205, 60000}, /* KIP-447 */
+    {"retries", 201, 0},                                                         /* KIP-91 */
+    {"replica.lag.time.max.ms", 205, 10000},                                     /* KIP-537 */
+    {"zookeeper.session.timeout.ms", 205, 6000},                                 /* KIP-537 */
+    {"acks", 300, 1},                                                            /* KIP-679 */
+    {"enable.idempotence", 300, 0},                                              /* KIP-679 */
+    {"session.timeout.ms", 300, 10000},                                          /* KIP-735 */
+    {"linger.ms", 400, 0},                                                       /* KIP-1030 */
+    {"transaction.version", 400, 1},                                             /* KIP-890 */
+    {"eligible.leader.replicas.version", 401, 0},                                /* KIP-966 */
 };
 
 uint32_t kafka_release(int64_t version)

@@ -43,13 +43,16 @@ static const struct {
     {"log.retention.minutes", "log.retention.hours", 60},
     {"log.retention.ms", "log.retention.minutes", 60000},
     {"log.roll.ms", "log.roll.hours", 3600000},
+    {"log.flush.interval.ms", "log.flush.scheduler.interval.ms", 1},
 };
 
 struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index)
 {
     const struct sim_setting *setting = &node->kind->settings[index];
     const char *name = setting->name;
-    int64_t value = kafka_default(version_of(node), setting);
+    const bool librdkafka = kafka_is_librdkafka(node);
+    int64_t value = librdkafka ? kafka_librdkafka_default(node, setting)
+                               : kafka_default(version_of(node), setting);
     for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
         if (strcmp(name, units[i].setting) == 0) {
             value = kafka_value(node, units[i].coarser) * units[i].factor;
@@ -58,7 +61,7 @@ struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index
     }
     if (strcmp(name, "kafka.version") == 0 && kafka_value(node, "zookeeper.connect") >= 0) {
         value = KAFKA_ZK_3_9;
-    } else if (strcmp(name, "enable.idempotence") == 0) {
+    } else if (strcmp(name, "enable.idempotence") == 0 && !librdkafka) {
         const bool too_many = kafka_release(version_of(node)) < 400 &&
                               kafka_value(node, "max.in.flight.requests.per.connection") > 5;
         value = kafka_value(node, "transactional.id") >= 0 ||
@@ -100,22 +103,27 @@ static const struct {
     {"group.protocol", 1, 400},
 };
 
-static void review_features(const struct sim_plan_node *node, struct sim_review *review)
+/* `version`: the node's own, or that of its brokers. */
+static void review_features(const struct sim_plan_node *node, int64_t version,
+                            struct sim_review *review)
 {
     for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
         const unsigned release = features[i].release;
         if (kafka_value(node, features[i].setting) >= features[i].from &&
-            kafka_release(version_of(node)) < release) {
+            kafka_release(version) < release) {
             kafka_refuse(review, features[i].setting,
                          "UNSUPPORTED_VERSION: this needs Kafka %u.%u, but kafka.version is %s",
-                         release / 100, release % 100, kafka_versions[version_of(node)]);
+                         release / 100, release % 100, kafka_versions[version]);
         }
     }
 }
 
 static void review_client(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
-    review_features(sim_group_node(plan, group), review);
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const int64_t brokers = kafka_value(node, "bootstrap.servers");
+    review_features(node, version_of(node), review);
+    review_features(node, version_of(sim_group_node(plan, (uint32_t)brokers)), review);
     kafka_review_client_topics(plan, group, review);
     kafka_review_clients(plan, group, review);
 }
@@ -154,6 +162,7 @@ static void review_changes(const struct sim_plan *plan, uint32_t group, struct s
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault *f = &plan->faults[i];
         if (kafka_changes(plan, f, group) && f->index != KAFKA_SET_VERSION &&
+            f->index < KAFKA_SET_START_TIME &&
             is_broker == (f->index >= KAFKA_CONTROLLER_ELECTION_TIMEOUT)) {
             const char *name = kafka_server_settings[f->index].name;
             kafka_refuse(review, name,
@@ -310,16 +319,37 @@ static void review_roles(const struct sim_plan *plan, const struct sim_plan_node
     }
 }
 
+static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const struct sim_plan_group *g = &plan->groups[group];
+    uint32_t wiped = 0;
+    for (uint32_t node = g->first_node; node < g->first_node + g->node_count; node++) {
+        bool hit = false;
+        for (const struct sim_fault *f = plan->faults; f < plan->faults + plan->fault_count; f++) {
+            hit = hit ||
+                  (f->kind == SIM_FAULT_WIPE && sim_selection_may_hold(plan, &f->targets, node));
+        }
+        wiped += hit;
+    }
+    if (sim_group_node(plan, group)->kind == &kafka_controller_kind && wiped == g->node_count) {
+        review->warn(
+            review, "topics",
+            "if all controllers lose their disks, Kafka's topics are gone; the model has "
+            "no topic ids, so it creates them again, and the brokers serve their old logs");
+    }
+}
+
 static void review_server(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
-    review_features(node, review);
+    review_features(node, version_of(node), review);
     review_control_plane(plan, group, review);
     review_migration(plan, node, review);
     review_roles(plan, node, review);
     review_session(plan, node, review);
     kafka_review_topics(plan, group, review);
     review_limits(plan, group, review);
+    review_wipes(plan, group, review);
     review_consumer_groups(node, review);
     if (kafka_value(node, "zookeeper.connect") >= 0 && kafka_release(version_of(node)) >= 400) {
         review->refuse(
@@ -328,14 +358,23 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     }
 }
 
-const struct sim_configuration kafka_server_configuration = {"server.properties", kafka_server_keys,
-                                                             "kafka.version",     kafka_standard,
-                                                             review_server,       kafka_member_id};
-const struct sim_configuration kafka_producer_configuration = {
-    "producer.properties", kafka_producer_keys, "kafka.version",
-    kafka_standard,        review_client,       NULL};
-const struct sim_configuration kafka_consumer_configuration = {
-    "consumer.properties", kafka_consumer_keys, "kafka.version",
-    kafka_standard,        review_client,       NULL};
-const struct sim_configuration kafka_client_configuration = {
-    "client.properties", kafka_client_keys, "kafka.version", kafka_standard, review_client, NULL};
+const struct sim_configuration kafka_server_configuration = {.file_key = "server.properties",
+                                                             .keys = kafka_server_keys,
+                                                             .version = "kafka.version",
+                                                             .standard = kafka_standard,
+                                                             .review = review_server,
+                                                             .member_id = kafka_member_id,
+                                                             .races = true};
+
+#define CLIENT(file, known)                                                                        \
+    {                                                                                              \
+        .file_key = (file), .keys = (known), .version = "kafka.version",                           \
+        .standard = kafka_standard, .review = review_client, .aliases = kafka_client_aliases,      \
+        .dialect = &kafka_librdkafka                                                               \
+    }
+const struct sim_configuration kafka_producer_configuration =
+    CLIENT("producer.properties", kafka_producer_keys);
+const struct sim_configuration kafka_consumer_configuration =
+    CLIENT("consumer.properties", kafka_consumer_keys);
+const struct sim_configuration kafka_client_configuration =
+    CLIENT("client.properties", kafka_client_keys);

@@ -19,6 +19,14 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
 /* The settings of the producer and the consumer that a kind embeds. */
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
 
+/* librdkafka.c */
+extern const struct sim_dialect kafka_librdkafka;
+extern const struct sim_alias kafka_client_aliases[];
+bool kafka_is_librdkafka(const struct sim_plan_node *node);
+int64_t kafka_librdkafka_default(const struct sim_plan_node *node,
+                                 const struct sim_setting *setting);
+void kafka_review_librdkafka(const struct sim_plan_node *node, struct sim_review *review);
+
 /* For the struct sim_configuration of a service that may use one topic, without transactions. */
 struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index);
 void kafka_review_optional_client(const struct sim_plan *plan, uint32_t group,

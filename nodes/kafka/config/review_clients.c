@@ -42,6 +42,13 @@ static void review_producer(const struct sim_plan *plan, const struct sim_plan_n
         review_limits(plan, node, review, "INVALID_TRANSACTION_TIMEOUT", "transaction.timeout.ms",
                       "", "transaction.max.timeout.ms");
     }
+    if (kafka_is_librdkafka(node)) {
+        return;
+    }
+    if (kafka_value(node, "batch.size") > kafka_value(node, "buffer.memory")) {
+        kafka_refuse(review, "batch.size",
+                     "IllegalArgumentException: a batch must fit into buffer.memory");
+    }
     if (kafka_value(node, "delivery.timeout.ms") <
         kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms")) {
         kafka_refuse(
@@ -130,6 +137,9 @@ static void review_consumer(const struct sim_plan *plan, const struct sim_plan_n
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
+    if (kafka_is_librdkafka(node)) {
+        kafka_review_librdkafka(node, review);
+    }
     if (kafka_value(node, "acks") >= 0) {
         review_producer(plan, node, review);
     }

@@ -166,6 +166,40 @@ static void review_size(const struct cluster *c, struct sim_review *review)
     }
 }
 
+/* Configs that do less than their names say. `warned` has a bit for each warning given so far. */
+static void warn_of_configs(const struct cluster *c, const struct kafka_topic *topic,
+                            uint32_t *warned, struct sim_review *review)
+{
+    const struct sim_value *own = c->controller->settings;
+    const bool old_kraft =
+        c->controller->kind != &kafka_broker_kind &&
+        !kafka_has_rule(kafka_rules(own[KAFKA_SET_VERSION].low), KAFKA_RULE_KRAFT_UNCLEAN_SETTING);
+    const struct {
+        bool applies;
+        const char *setting;
+        const char *message;
+    } warnings[] = {
+        {kafka_topic_get(topic, KAFKA_CONFIG_FLUSH_MS, own[KAFKA_SET_FLUSH_MS].low) <
+                 KAFKA_UNLIMITED &&
+             own[KAFKA_SET_FLUSH_SCHEDULER].low == KAFKA_UNLIMITED,
+         "log.flush.scheduler.interval.ms",
+         "without this setting Kafka checks flush.ms only once, 30 s after its start"},
+        {old_kraft &&
+             kafka_topic_get(topic, KAFKA_CONFIG_UNCLEAN, own[KAFKA_CONTROLLER_UNCLEAN].low),
+         "unclean.leader.election.enable",
+         "before Kafka 3.9, a KRaft controller ignores this setting"},
+        {kafka_topic_get(topic, KAFKA_CONFIG_COMPACT, false), "topics",
+         "the model does not compact logs, so a compacted topic is larger and takes longer to "
+         "read or move than in Kafka"},
+    };
+    for (uint32_t i = 0; i < sizeof warnings / sizeof *warnings; i++) {
+        if (warnings[i].applies && !(*warned >> i & 1)) {
+            *warned |= 1u << i;
+            review->warn(review, warnings[i].setting, warnings[i].message);
+        }
+    }
+}
+
 static void other_config(void *context, const char *key)
 {
     struct sim_review *review = context;
@@ -196,6 +230,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
     if (c.plan) {
         review_size(&c, review);
     }
+    uint32_t warned = 0;
     for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
         struct kafka_topic_reader reader = {.text = topics_at(&c, step),
                                             .ids = ids_of(plan, c.controller),
@@ -204,6 +239,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
         struct kafka_topic_order order;
         while (kafka_topic_next(&reader, &order)) {
             review_order(&c, &order, step, review);
+            warn_of_configs(&c, &order.topic, &warned, review);
         }
         if (reader.error[0]) {
             kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);

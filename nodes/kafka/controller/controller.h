@@ -55,7 +55,9 @@ struct kafka_controller {
     int64_t applied;   /* The image has all records below this. */
     int64_t published; /* `applied` when the facts were last published. */
     uint32_t node;     /* Its own number. */
+    bool runs;         /* Its JVM has started. */
     bool active;
+    bool balances;     /* Before Kafka 4, a check for preferred leaders is scheduled. */
     bool in_zookeeper; /* Part of a broker; zk/controller.c stores its image and sends its answers.
                         */
     struct kafka_migration *migration; /* NULL without zookeeper.connect. */
@@ -64,6 +66,9 @@ struct kafka_controller {
     uint32_t wanted_topics;            /* Bit set of enum kafka_own_topic: requested by a broker. */
     uint32_t timers;                   /* The first of its own. */
     uint64_t contact_ns[KAFKA_BROKERS_MAX]; /* Last heartbeats; 0: none. */
+    int64_t reported[KAFKA_BROKERS_MAX]; /* Each has the metadata below this, by its heartbeat. */
+    int64_t handed_over[KAFKA_BROKERS_MAX]; /* The log's end after it gave up its partitions to shut
+                                               down; else 0. */
     struct kafka_deferred *deferred;
     uint32_t deferred_count;
     uint32_t deferred_capacity;
@@ -90,6 +95,8 @@ void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env);
 void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
                             const struct sim_event *event);
 void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event);
+void kafka_allocate_ids(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event);
 
 void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,

@@ -27,12 +27,18 @@ static bool has_elr(const struct kafka_controller *c, const struct sim_env *env)
            !kafka_has_bug(c->bugs, KAFKA_M15_LAST_REPLICA_STANDING);
 }
 
+static bool allows_unclean(const struct kafka_controller *c, const struct kafka_partition_info *p)
+{
+    return c->image.topics[p->topic].unclean &&
+           (c->in_zookeeper || kafka_has_rule(c->rules, KAFKA_RULE_KRAFT_UNCLEAN_SETTING));
+}
+
 /* Set the ISR of a partition, and elect a leader if it needs one. */
 void kafka_change_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                             kafka_set target, kafka_set lossy, enum kafka_election election)
 {
     struct kafka_partition_info partition = c->image.partitions[number];
-    const bool unclean = c->image.topics[partition.topic].unclean;
+    const bool unclean = allows_unclean(c, &partition);
     const struct kafka_elect how = {
         .target = target,
         .live = kafka_active_brokers(&c->image),
@@ -55,7 +61,7 @@ static void elect(struct kafka_controller *c, struct sim_env *env, uint32_t numb
     const struct kafka_partition_info *p = &c->image.partitions[number];
     const bool wanted = election == KAFKA_ELECT_PREFERRED
                             ? p->leader >= 0 && p->leader != p->replicas[0]
-                            : p->leader < 0 && (forced || c->image.topics[p->topic].unclean);
+                            : p->leader < 0 && (forced || allows_unclean(c, p));
     if (wanted) {
         kafka_change_partition(c, env, number, p->isr, 0, election);
     }

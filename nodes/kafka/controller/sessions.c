@@ -26,6 +26,7 @@ void kafka_sessions_begin(struct kafka_controller *c, struct sim_env *env)
         const bool expected = info->epoch >= 0 && !info->fenced &&
                               !kafka_has_bug(c->bugs, KAFKA_M65_DEAD_BROKER_FORGOTTEN);
         c->contact_ns[i] = expected ? sim_monotonic_ns(env) : 0;
+        c->reported[i] = c->handed_over[i] = 0;
     }
     kafka_broker_back(c, env); /* The last controller may have failed while it unfenced one. */
 }
@@ -37,6 +38,7 @@ static void fence(struct kafka_controller *c, struct sim_env *env, uint32_t brok
     struct kafka_broker_info info = c->image.brokers[broker];
     info.fenced = true;
     info.leaving = false;
+    c->handed_over[broker] = 0;
     kafka_broker_gone(c, env, broker, false);
     write_broker(c, env, broker, &info, false);
 }
@@ -110,6 +112,7 @@ static enum kafka_error try_register(struct kafka_controller *c, struct sim_env 
         const bool lossy = r->previous_epoch != old.epoch;
         kafka_broker_gone(c, env, r->broker, lossy);
     }
+    c->handed_over[r->broker] = 0;
     write_broker(c, env, r->broker, &info, true);
     return KAFKA_NONE;
 }
@@ -168,7 +171,18 @@ static void unfence(struct kafka_controller *c, struct sim_env *env, uint32_t br
     sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
 }
 
-/* True if the broker may stop now. */
+static bool do_all_know(const struct kafka_controller *c, int64_t offset)
+{
+    for (kafka_set left = kafka_active_brokers(&c->image); left; left &= left - 1) {
+        if (c->reported[__builtin_ctzll(left)] < offset) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* True if the broker may stop now. A leader must wait until the heartbeats of all active brokers
+ * show that they know its successors; until then it can redirect its clients. */
 static bool shut_down(struct kafka_controller *c, struct sim_env *env, uint32_t broker)
 {
     struct kafka_broker_info info = c->image.brokers[broker];
@@ -176,11 +190,16 @@ static bool shut_down(struct kafka_controller *c, struct sim_env *env, uint32_t 
         return true;
     }
     if (!info.leaving) {
+        const bool led = leads_something(c, broker);
         info.leaving = true;
         kafka_broker_gone(c, env, broker, false);
         write_broker(c, env, broker, &info, false);
+        if (led && !c->migration) {
+            c->handed_over[broker] = c->quorum.log.end;
+            return false;
+        }
     }
-    if (leads_something(c, broker)) {
+    if (leads_something(c, broker) || !do_all_know(c, c->handed_over[broker])) {
         return false;
     }
     fence(c, env, broker);
@@ -210,6 +229,7 @@ void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
         return;
     }
     c->contact_ns[h.broker] = sim_monotonic_ns(env);
+    c->reported[h.broker] = h.offset;
     bool stop = false;
     if (h.wants_shutdown) {
         stop = shut_down(c, env, h.broker);
@@ -224,4 +244,27 @@ void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
     kafka_put32(&out, info->fenced);
     kafka_put32(&out, stop);
     kafka_controller_answer(c, env, event->from, KAFKA_BROKER_HEARTBEAT_RESPONSE, &out);
+}
+
+/* ---- Producer ids -------------------------------------------------------------------------- */
+
+/* Kafka commits a record before it grants a block of ids. The broker's own record stands for it. */
+void kafka_allocate_ids(struct kafka_controller *c, struct sim_env *env,
+                        const struct sim_event *event)
+{
+    uint8_t bytes[4];
+    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct node_in in = node_in(event->data, event->size_bytes);
+    const uint32_t broker = (uint32_t)kafka_take32(&in);
+    const int64_t epoch = kafka_take64(&in);
+    if (in.bad || broker >= KAFKA_BROKERS_MAX) {
+        return;
+    }
+    const struct kafka_broker_info info = c->image.brokers[broker];
+    const bool known = epoch >= 0 && epoch == info.epoch;
+    if (known) {
+        write_broker(c, env, broker, &info, false);
+    }
+    kafka_put32(&out, known ? KAFKA_NONE : KAFKA_STALE_BROKER_EPOCH);
+    kafka_controller_answer(c, env, event->from, KAFKA_ALLOCATE_PRODUCER_IDS_RESPONSE, &out);
 }

@@ -51,9 +51,10 @@ static void answer_join(const struct kafka_context *x, const struct kafka_group 
                         struct kafka_group_member *m)
 {
     const uint32_t listed = m == g->members && g->state == KAFKA_GROUP_COMPLETING ? g->count : 0;
-    struct kafka_out out = kafka_message_new(x->env, 8 + listed * (8 + KAFKA_SUBSCRIPTION_BYTES));
+    struct kafka_out out = kafka_message_new(x->env, 16 + listed * (8 + KAFKA_SUBSCRIPTION_BYTES));
     kafka_put32(&out, g->generation);
     kafka_put32(&out, listed > 0);
+    kafka_put64(&out, g->members[0].id);
     for (uint32_t i = 0; i < listed; i++) {
         kafka_put64(&out, g->members[i].id);
         kafka_put_subscription(&out, &g->members[i].subscription);
@@ -64,7 +65,22 @@ static void answer_join(const struct kafka_context *x, const struct kafka_group 
     m->heard_ns = sim_monotonic_ns(x->env);
 }
 
-/* Begin a generation if all members have joined, or the time is up. */
+/* The first member leads the group, so it must be one that has joined. False if none has. */
+static bool elect_leader(struct kafka_group *g)
+{
+    for (uint32_t i = 0; i < g->count; i++) {
+        if (g->members[i].waiting.number) {
+            const struct kafka_group_member leader = g->members[i];
+            g->members[i] = g->members[0];
+            g->members[0] = leader;
+            return true;
+        }
+    }
+    return g->count == 0;
+}
+
+/* Begin a generation if all members have joined, or the time is up. A static member that has not
+ * joined gets partitions all the same, until its session expires. */
 void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
 {
     bool all = true;
@@ -77,14 +93,19 @@ void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
         return;
     }
     for (uint32_t i = g->count; i-- > 0;) {
-        if (!g->members[i].waiting.number) {
+        if (!g->members[i].waiting.number && !g->members[i].subscription.instance) {
             sim_log(x->env, "removes a group member: it did not rejoin in time");
             kafka_group_remove(x, g, &g->members[i]);
         }
     }
+    if (!elect_leader(g)) {
+        return;
+    }
     kafka_group_next_generation(x, g);
     for (uint32_t i = 0; i < g->count; i++) {
-        answer_join(x, g, &g->members[i]);
+        if (g->members[i].waiting.number) {
+            answer_join(x, g, &g->members[i]);
+        }
     }
 }
 

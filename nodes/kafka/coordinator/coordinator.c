@@ -129,6 +129,9 @@ static struct kafka_journal *open_journal(struct kafka_broker *b, struct sim_env
                                     .replayed = sim_disk_begin(env, slot->replica.log.file),
                                     .loading = true,
                                     .load_end = slot->replica.log.leo};
+        if (j->load_end > 0) {
+            j->loaded_ns = sim_monotonic_ns(env) + kafka_draw_ns(env, KAFKA_SET_LOAD_TIME);
+        }
         kafka_journal_replay(&(struct kafka_context){b, env, j});
     }
     return j;

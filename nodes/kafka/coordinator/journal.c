@@ -101,7 +101,8 @@ void kafka_journal_replay(const struct kafka_context *x)
     struct kafka_journal *j = x->journal;
     const struct kafka_log *log = &kafka_journal_replica(x)->log;
     struct kafka_batch batch;
-    if (j->loading && log->hw < j->load_end) {
+    if (j->loading &&
+        (log->hw < j->load_end || !kafka_coordinator_due(x->b, x->env, j->loaded_ns))) {
         return;
     }
     forget_finished_flushes(j, x->b->storage.flushed);

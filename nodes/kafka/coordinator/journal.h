@@ -16,6 +16,7 @@ struct kafka_journal {
     uint64_t replayed;  /* Number of the next batch to replay. */
     bool loading;       /* Until the log is committed up to `load_end`, its end at the election. */
     int64_t load_end;
+    uint64_t loaded_ns;                  /* Loading also lasts until then. */
     struct kafka_journal_flush *flushes; /* In progress; the oldest is first. */
     uint32_t flush_count, flush_capacity;
     struct kafka_group *groups;

@@ -251,7 +251,10 @@ static int init_producer(const struct kafka_context *x, struct kafka_txn *t,
         return error;
     }
     if (next.epoch == 0) { /* The first, or the epochs of the old producer id are used up. */
-        next.producer = kafka_new_producer_id(x->b);
+        next.producer = kafka_new_producer_id(x->b, x->env);
+    }
+    if (next.producer < 0) {
+        return KAFKA_COORDINATOR_LOAD_IN_PROGRESS;
     }
     t->timeout_ms = timeout_ms;
     return grant(x, t, call, &next, (struct node_in){0});

@@ -69,11 +69,21 @@ static struct kafka_keyed inspect(struct kafka_broker *b, struct sim_env *env, u
     return producer;
 }
 
+/* Older producers would not retry a coordinator's errors, so the leader translates them. */
+static int produce_error(const struct kafka_broker *b, const struct sim_env *env, int error)
+{
+    return error == KAFKA_COORDINATOR_NOT_AVAILABLE || error == KAFKA_NOT_COORDINATOR ||
+                   error == KAFKA_COORDINATOR_LOAD_IN_PROGRESS ||
+                   (error == KAFKA_CONCURRENT_TRANSACTIONS && kafka_transaction_version(b, env) < 2)
+               ? KAFKA_NOT_ENOUGH_REPLICAS
+               : error;
+}
+
 static void pass_on(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event,
                     int error)
 {
     if (event->message_kind == KAFKA_PRODUCE) {
-        kafka_produce_verified(b, env, event, error);
+        kafka_produce_verified(b, env, event, produce_error(b, env, error));
     } else if (error) {
         const struct kafka_caller caller = {event->from, event->message_kind,
                                             (int32_t)sim_get32(event->data)};
@@ -202,6 +212,17 @@ void kafka_verified(struct kafka_broker *b, struct sim_env *env, const struct si
                     error == KAFKA_PRODUCER_FENCED ? KAFKA_INVALID_PRODUCER_EPOCH : error);
         }
         break;
+    }
+    kafka_verification_tick(b, env);
+}
+
+void kafka_verification_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
+{
+    for (uint32_t i = 0; i < b->coordinator.held_count; i++) {
+        struct kafka_held *held = &b->coordinator.held[i];
+        if (held->producer.number && b->first_node + (uint32_t)held->coordinator == node) {
+            held->due_ns = 0;
+        }
     }
     kafka_verification_tick(b, env);
 }

@@ -113,7 +113,8 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
          .request = {KEYED SUBSCRIPTION,
                      "name:hash i32:session i32:rebalance member:id instance:instance "
                      "string:consumer count:1 assignor:assignor" SUBSCRIBES " . ."},
-         .response = {ANSWER " ? 4:generation 4:leads ( 8:member" SUBSCRIPTION " )", THROTTLE
+         .response = {ANSWER " ? 4:generation 4:leads 8:leader_id ( 8:member" SUBSCRIPTION " )",
+                      THROTTLE
                       "i16:error i32:generation string:consumer assignor:assignor leader:leads "
                       "member:id [rows member:member instance:instance" SUBSCRIBES " . ] ."}},
     [KAFKA_HEARTBEAT] = {.id = {12, 4, true},
@@ -128,6 +129,9 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
                                              " . ] ."},
                           .response = {ANSWER " ? set:topics set:assigned 4:outdated",
                                        THROTTLE "i16:error string:consumer null" ASSIGNS " ."}},
+    [KAFKA_API_VERSIONS] = {.id = {18, 2, false},
+                            .request = {"4:number 4:serial", ""},
+                            .response = {"4:number", "i16:0 count:0 i32:0"}},
     [KAFKA_CREATE_TOPICS] =
         {.id = {19, 5, true},
          .request = {"4:topic",
@@ -135,7 +139,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
          .response = {"4:error",
                       THROTTLE "count:1 own_topic:topic i16:error null i32:-1 i16:-1 count:0 . ."}},
     [KAFKA_INIT_PRODUCER_ID] = {.id = {22, 3, true},
-                                .request = {"4:number ? 8:key 4:hash 8:id 4:epoch 4:timeout",
+                                .request = {KEYED " 4:timeout",
                                             "name:hash i32:timeout i64:id i16:epoch ."},
                                 .response = {PRODUCER, THROTTLE
                                              "i16:error i64:producer i16:producer_epoch ."}},
@@ -178,6 +182,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
     [KAFKA_BROKER_HEARTBEAT] = {UNKNOWN},
     [KAFKA_ALTER_PARTITION] = {UNKNOWN},
     [KAFKA_FETCH_SNAPSHOT] = {UNKNOWN},
+    [KAFKA_ALLOCATE_PRODUCER_IDS] = {UNKNOWN},
     [KAFKA_VOTE] = {UNKNOWN},
     [KAFKA_BEGIN_QUORUM_EPOCH] = {UNKNOWN},
     [KAFKA_END_QUORUM_EPOCH] = {UNKNOWN},

@@ -154,6 +154,22 @@ static void check_possible(struct load *l, const struct json_at *at, const struc
 
 /* ---- Times ------------------------------------------------------------------------------- */
 
+static bool load_time(struct load *l, const struct json_at *at, struct sim_fault *fault)
+{
+    if (!cJSON_IsString(at->json) || !strstr(at->json->valuestring, "..")) {
+        return load_quantity(l, at, UNITS_DURATION, &fault->at_ns);
+    }
+    char problem[UNITS_PROBLEM_MAX];
+    uint64_t latest_ns = 0;
+    if (units_parse_range(at->json->valuestring, UNITS_DURATION, &fault->at_ns, &latest_ns,
+                          problem)) {
+        load_error(l, at, "\"%.40s\": %s", at->json->valuestring, problem);
+        return false;
+    }
+    fault->spread_ns = latest_ns - fault->at_ns;
+    return true;
+}
+
 static void load_begin(struct load *l, const struct json_at *at, struct sim_fault *fault)
 {
     const struct json_at begin = json_member(at, "at");
@@ -168,8 +184,8 @@ static void load_begin(struct load *l, const struct json_at *at, struct sim_faul
         }
         return;
     }
-    if (load_quantity(l, &begin, UNITS_DURATION, &fault->at_ns) && l->plan->duration_ns != 0 &&
-        fault->at_ns >= l->plan->duration_ns) {
+    if (load_time(l, &begin, fault) && l->plan->duration_ns != 0 &&
+        fault->at_ns + fault->spread_ns >= l->plan->duration_ns) {
         load_error(l, &begin, "this time is after the end of the run, whose duration is %s",
                    units_format(l->plan->duration_ns, UNITS_DURATION).text);
     }

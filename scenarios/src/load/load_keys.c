@@ -156,7 +156,9 @@ static const struct sim_knob step_keys[] = {
     END};
 
 static const struct sim_knob fault_keys[] = {
-    KEY("at", "duration", "When the fault begins. With \"when\": the earliest time."),
+    KEY("at", "duration_range",
+        "When the fault begins; each seed draws its own time from a range. With \"when\": the "
+        "earliest time."),
     KEY("when", "condition", "Waits until a node publishes a fact; see `fallacy list nodes KIND`."),
     {.type = SIM_KNOB_CHOICE,
      .name = "before",

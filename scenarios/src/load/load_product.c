@@ -18,6 +18,7 @@ struct product { /* The state while one group is loaded or reviewed. */
     struct sim_plan_node *node;
     struct json_at nodes;
     struct json_at config;
+    char dialect_key[64]; /* The first that only the dialect has; empty: none. */
 };
 
 /* ---- Keys that are no settings ------------------------------------------------------------- */
@@ -67,6 +68,14 @@ static void other_key(struct load *l, const struct json_at *at, const char *key,
     for (; known && *known; known++) {
         suggest_consider(&suggestion, *known);
     }
+    const struct sim_dialect *dialect = kind ? kind->configuration->dialect : NULL;
+    if (dialect && is_known(dialect->keys, key)) {
+        note_without_effect(l, key);
+        return;
+    }
+    for (const char *const *other = dialect ? dialect->keys : NULL; other && *other; other++) {
+        suggest_consider(&suggestion, *other);
+    }
     if (kind && kind->configuration->file_key) {
         suggest_consider(&suggestion, kind->configuration->file_key);
     }
@@ -92,12 +101,24 @@ static uint32_t shared_setting(const struct sim_plan *plan, uint32_t group, uint
     return shares ? sim_setting_named(kind, key) : SIM_NOBODY;
 }
 
+/* What a key stands for or, with `value`, one of its values; itself if it is no alias. */
+static const char *meaning_of(const struct product *p, const char *key, const char *value)
+{
+    for (const struct sim_alias *a = p->node->kind->configuration->aliases; a && a->key; a++) {
+        if (strcmp(a->key, key) == 0 &&
+            (value && a->value ? strcmp(a->value, value) == 0 : value == a->value)) {
+            return a->means;
+        }
+    }
+    return value ? value : key;
+}
+
 /* NULL: neither the group nor one that shares its configuration has such a setting. */
 static const struct sim_setting *find_setting(const struct product *p, const char *key)
 {
     const struct sim_plan *plan = p->l->plan;
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        const uint32_t i = shared_setting(plan, p->group, g, key);
+        const uint32_t i = shared_setting(plan, p->group, g, meaning_of(p, key, NULL));
         if (i != SIM_NOBODY) {
             return &sim_group_node(plan, g)->kind->settings[i];
         }
@@ -109,7 +130,14 @@ static void apply(struct product *p, const struct json_at *at, const struct sim_
 {
     const struct sim_plan *plan = p->l->plan;
     struct sim_value value;
-    const bool loaded = load_setting(p->l, at, setting, &value);
+    cJSON json = *at->json;
+    struct json_at meant = *at;
+    if (cJSON_IsString(&json) &&
+        meaning_of(p, setting->name, json.valuestring) != json.valuestring) {
+        json.valuestring = (char *)meaning_of(p, setting->name, json.valuestring);
+        meant.json = &json;
+    }
+    const bool loaded = load_setting(p->l, &meant, setting, &value);
     for (uint32_t g = 0; loaded && g < plan->group_count; g++) {
         const uint32_t i = shared_setting(plan, p->group, g, setting->name);
         const uint8_t origin = g == p->group ? FROM_ITS_GROUP : FROM_ANOTHER_GROUP;
@@ -117,6 +145,35 @@ static void apply(struct product *p, const struct json_at *at, const struct sim_
             p->origins[g][i] = origin;
             sim_group_node(plan, g)->settings[i] = value;
         }
+    }
+}
+
+static void note_dialect(struct product *p, const char *key)
+{
+    const struct sim_configuration *c = p->node->kind->configuration;
+    if (c->dialect && !p->dialect_key[0] && is_known(c->dialect->keys, key) &&
+        !is_known(c->keys, key)) {
+        (void)snprintf(p->dialect_key, sizeof p->dialect_key, "%s", key);
+    }
+}
+
+/* The group has a key that only the dialect knows. */
+static void choose_dialect(struct product *p)
+{
+    const struct sim_node_kind *kind = p->node->kind;
+    const uint32_t i = sim_setting_named(kind, kind->configuration->dialect->setting);
+    const struct sim_setting *setting = &kind->settings[i];
+    if (p->origins[p->group][i] == BY_DEFAULT) {
+        char message[160];
+        (void)snprintf(message, sizeof message, "only %s has the key %s, so %s is %s",
+                       setting->choices[1], p->dialect_key, setting->name, setting->choices[1]);
+        load_warning(p->l, p->l->plan->groups[p->group].name, message);
+        p->origins[p->group][i] = FROM_ITS_GROUP;
+        p->node->settings[i] = (struct sim_value){1, 1};
+    } else if (p->node->settings[i].low != 1) {
+        const struct json_at at = json_member(&p->config, setting->name);
+        load_error(p->l, &at, "only %s has the key %s; remove the key, or choose %s here",
+                   setting->choices[1], p->dialect_key, setting->choices[1]);
     }
 }
 
@@ -143,6 +200,7 @@ static void load_property(struct product *p, struct json_at at, const char *file
 {
     const struct sim_node_kind *kind = p->node->kind;
     const struct sim_setting *setting = find_setting(p, property->key);
+    note_dialect(p, property->key);
     if (!setting) {
         other_key(p->l, &at, property->key, kind->configuration->keys, kind);
     } else if (setting->type == SIM_SETTING_GROUP) {
@@ -194,16 +252,21 @@ static void load_given(struct product *p)
     }
     const char *file_key = kind->configuration->file_key;
     const struct json_at file = file_key ? json_member(&p->config, file_key) : (struct json_at){0};
+    p->dialect_key[0] = '\0';
     if (file.json) {
         load_file(p, &file);
     }
     JSON_EACH (at, &p->config) {
         const struct sim_setting *setting = find_setting(p, at.key);
+        note_dialect(p, at.key);
         if (setting && setting->type != SIM_SETTING_GROUP) {
             apply(p, &at, setting);
         } else if (at.json != file.json && sim_setting_named(kind, at.key) == SIM_NOBODY) {
             other_key(p->l, &at, at.key, kind->configuration->keys, kind);
         }
+    }
+    if (p->dialect_key[0]) {
+        choose_dialect(p);
     }
 }
 

@@ -35,8 +35,8 @@ static void write_condition(struct write *w, cJSON *object, const struct sim_con
 
 static void write_when(struct write *w, cJSON *object, const struct sim_fault *f)
 {
-    if (f->at_ns || !f->when.present) {
-        write_quantity(object, "at", UNITS_DURATION, f->at_ns);
+    if (f->at_ns || f->spread_ns || !f->when.present) {
+        write_range(object, "at", UNITS_DURATION, f->at_ns, f->at_ns + f->spread_ns);
     }
     if (f->when.present) {
         write_condition(w, object, &f->when);
