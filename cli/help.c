@@ -229,7 +229,7 @@ const struct command commands[] = {
         "check history.edn --model sequential"), command_check},
     {own, "kafka", "import|what-if|plan [ARGUMENT]...",
      "Predicts which partitions of your Kafka cluster stop when brokers fail.",
-     OPTIONS({NULL, "import", "write your cluster as a scenario; needs --topics and --out"},
+     OPTIONS({NULL, "import [FILE]...", "write the cluster that the files describe as a scenario; needs --out"},
         {NULL, "what-if CLUSTER.json", "try the loss of each broker, each zone and each pair of "
             "brokers"},
         {NULL, "plan CLUSTER.json RUNBOOK", "simulate a runbook, and look for a safer order of "
@@ -239,15 +239,19 @@ const struct command commands[] = {
             "zone"},
         {"properties", "FILE", "a broker's server.properties"},
         {"groups", "FILE", "the output of `kafka-consumer-groups.sh --describe --all-groups`"},
-        {"version", "NAME", "your Kafka version, such as zk-2.8, kraft-4.0 or 3.5.1 (default: "
-            "guessed)"},
+        {"version", "NAME", "your Kafka version, such as zk-2.8, kraft-4.0, 3.5.1 or "
+            "Confluent's 7.5 (default: from the files, or guessed)"},
         {"out", "CLUSTER.json", "the scenario to write"},
         {"rate", "N", "for plan: records per second, spread evenly over all partitions (default: "
             "1000)"},
         {"all", NULL, "list every affected partition and every harmful pair"},
         {"set", "PATH=VALUE", "change the scenario or a broker setting, such as "
             "min.insync.replicas=3; repeatable"}),
-     LINES("A RUNBOOK has one step on each line: a verb, then broker ids, `zone NAME` or `all`. "
+     LINES("The import detects the format of a FILE: a compose file, KAFKA_* variables, Strimzi's "
+            "Kafka, KafkaNodePool and KafkaTopic, a server.properties, a broker's log with its "
+            "settings, or the output of `kafka-topics.sh --describe`, `kcat -L` (text or JSON), "
+            "`kafka-configs.sh --describe` or `kafka-consumer-groups.sh --describe`.",
+        "A RUNBOOK has one step on each line: a verb, then broker ids, `zone NAME` or `all`. "
             "The verbs are roll (restart one by one, each once the previous broker is in sync), "
             "stop (controlled shutdown), lose (power cut), destroy (power cut that also erases "
             "the disk), return (start again) and replace (start a destroyed broker with an empty "

@@ -35,17 +35,26 @@ cli_sources = files(
   'hunt/search.c',
   'hunt/system.c',
   'hunt/tree.c',
+  'kafka/assemble.c',
   'kafka/cluster.c',
   'kafka/cluster_command.c',
+  'kafka/compose.c',
   'kafka/control_plane.c',
   'kafka/describe.c',
   'kafka/import.c',
+  'kafka/inputs.c',
+  'kafka/kcat.c',
   'kafka/plan.c',
   'kafka/predict.c',
+  'kafka/printed.c',
   'kafka/rehearse.c',
   'kafka/runbook.c',
+  'kafka/settings.c',
   'kafka/stage.c',
+  'kafka/strimzi.c',
+  'kafka/variables.c',
   'kafka/what_if.c',
+  'kafka/yaml_tree.c',
   'lab/example.c',
   'lab/lab.c',
   'lab/lab_command.c',
@@ -72,6 +81,7 @@ cli_sources = files(
   'sweep/sweep_tests.c',
   'sweep/tally.c',
 )
+yaml_dep = dependency('yaml-0.1')
 cli_lib = static_library('cli', cli_sources, c_args: version_arg,
-  dependencies: [reports_dep, pcap_dep], include_directories: root_inc)
-cli_dep = declare_dependency(link_with: cli_lib, dependencies: [reports_dep, pcap_dep])
+  dependencies: [reports_dep, pcap_dep, yaml_dep], include_directories: root_inc)
+cli_dep = declare_dependency(link_with: cli_lib, dependencies: [reports_dep, pcap_dep, yaml_dep])

@@ -120,6 +120,7 @@ if not get_option('core_only')
     'kafka/kafka_groups': [cli_dep],
     'kafka/kafka_guarantees': [cli_dep],
     'kafka/kafka_incidents': [cli_dep],
+    'kafka/kafka_inputs': [cli_dep],
     'kafka/kafka_ledger': [cli_dep],
     'kafka/kafka_logs': [cli_dep],
     'kafka/kafka_questions': [cli_dep],

@@ -64,7 +64,41 @@ void cluster_release(struct cluster *c)
     *c = (struct cluster){0};
 }
 
+void cluster_add_partition(struct cluster *c, uint32_t number, const struct kafka_assignment *a)
+{
+    struct cluster_partition *p = cluster_append(&c->partitions, &c->partition_count, sizeof *p);
+    p->number = number;
+    p->info = (struct kafka_partition_info){.topic = c->topic_count - 1,
+                                            .replica_count = a->count,
+                                            .leader = a->replicas[0],
+                                            .isr = a->set,
+                                            .last_known = -1};
+    memcpy(p->info.replicas, a->replicas, sizeof a->replicas);
+}
+
+void cluster_add_member(struct cluster_group *group, uint64_t hash)
+{
+    uint32_t i = 0;
+    while (i < group->member_count && group->members[i] != hash) {
+        i++;
+    }
+    if (i == group->member_count && i < sizeof group->members / sizeof *group->members) {
+        group->members[group->member_count++] = hash;
+    }
+}
+
 /* ---- Names --------------------------------------------------------------------------------- */
+
+bool cluster_may_print(const char *key)
+{
+    const size_t first = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789");
+    size_t length = first;
+    while (isalnum((unsigned char)key[length]) || (key[length] && strchr("._-", key[length]))) {
+        length++;
+    }
+    return islower((unsigned char)*key) && first <= 20 && key[first] == '.' && !key[length] &&
+           length < 200;
+}
 
 int32_t cluster_place(const struct cluster *c, long id)
 {
@@ -132,6 +166,18 @@ void cluster_write_lagging(FILE *text, const struct cluster *c, const struct clu
     for (kafka_set left = p->lagging; left; left &= left - 1) {
         fprintf(text, KAFKA_REPLICA_NAME, topic, index, c->brokers[__builtin_ctzll(left)].id);
         fputs(p->info.elr & left & -left ? KAFKA_ELIGIBLE_MARK : "", text);
+    }
+}
+
+void cluster_print_assumptions(const char *title, const char *text)
+{
+    if (text) {
+        puts(title);
+    }
+    while (text && *text) {
+        const size_t length = strcspn(text, "\n");
+        printf("  - %.*s\n", (int)length, text);
+        text += length + (text[length] == '\n');
     }
 }
 
@@ -221,15 +267,7 @@ static void take_topic(struct cluster *c, const struct kafka_image *image,
         if (!given || !kafka_assignment_next(&given, &order->ids, &a)) {
             a = kafka_place(image, 0, i, replicas);
         }
-        struct cluster_partition *p =
-            cluster_append(&c->partitions, &c->partition_count, sizeof *p);
-        p->number = i;
-        p->info = (struct kafka_partition_info){.topic = c->topic_count - 1,
-                                                .replica_count = a.count,
-                                                .leader = a.replicas[0],
-                                                .isr = a.set,
-                                                .last_known = -1};
-        memcpy(p->info.replicas, a.replicas, sizeof a.replicas);
+        cluster_add_partition(c, i, &a);
     }
 }
 

@@ -1,6 +1,7 @@
 /* `fallacy kafka`: what happens to an operator's own cluster if brokers stop.
  *
  *     describe.c   reads the output of Kafka's tools
+ *     survey.h     lists the readers of the other inputs
  *     import.c     writes that as a scenario, with the version and controllers of control_plane.c
  *     cluster.c    the tables below, and how a scenario gives them
  *     predict.c    applies the controller's election code (elect.h) to them, without a run
@@ -16,6 +17,8 @@
 
 #include "nodes/kafka/metadata/elect.h"
 #include "scenarios/src/scenario.h"
+
+#define CLUSTER_TYPO_MAX 2 /* An unknown key this many edits from a real one is a typo. */
 
 struct cluster_broker {
     int32_t id;
@@ -70,6 +73,7 @@ struct cluster {
     uint64_t rules;                  /* enum kafka_rule */
     const struct scenario *scenario; /* Borrowed; NULL while it is imported. */
     uint32_t broker_group;           /* In that scenario. */
+    char foreign[400];               /* As described: topic configs that Kafka does not have. */
     char problem[400];               /* Set when a function returns false. */
     uint32_t problem_line;           /* 0: the whole file. */
 };
@@ -87,6 +91,12 @@ void *cluster_alloc(size_t count, size_t element_bytes);
 void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes);
 /* A stream into memory; `*text` is to be freed after fclose(). */
 FILE *cluster_text(char **text, size_t *size);
+/* Does a text look like a key? Anything else may be a piece of a password or a certificate. */
+bool cluster_may_print(const char *key);
+/* Add a healthy partition to the last topic. */
+void cluster_add_partition(struct cluster *c, uint32_t number, const struct kafka_assignment *a);
+/* Unless the group has it, or is full. */
+void cluster_add_member(struct cluster_group *group, uint64_t hash);
 int32_t cluster_place(const struct cluster *c, long id); /* -1: there is no such broker. */
 kafka_set cluster_all(const struct cluster *c);
 kafka_set cluster_zone(const struct cluster *c, const char *rack);
@@ -102,6 +112,8 @@ void cluster_write_replicas(FILE *text, const struct cluster *c, const struct cl
                             uint32_t index);
 void cluster_write_lagging(FILE *text, const struct cluster *c, const struct cluster_partition *p,
                            const char *topic, uint32_t index);
+/* Print the lines of `text` as a list; nothing if it is NULL. */
+void cluster_print_assumptions(const char *title, const char *text);
 /* Print their ids, each after a blank. */
 void cluster_print_brokers(const struct cluster *c, kafka_set brokers);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
@@ -117,19 +129,14 @@ bool cluster_read_topics(struct cluster *c, const char *text);
 bool cluster_read_states(struct cluster *c, const char *text);
 /* What `kafka-consumer-groups.sh --describe` prints. */
 bool cluster_read_groups(struct cluster *c, const char *text);
+/* Only before any partition is added. */
+bool cluster_add_broker(struct cluster *c, uint32_t line, long id);
+/* Add "key=value" to a topic, or list the key as foreign. */
+bool cluster_add_config(struct cluster *c, uint32_t line, struct cluster_topic *topic,
+                        const char *at);
 /* Call `read` for each line, with a copy that it may change, until one returns false. */
 typedef bool (*cluster_line_fn)(struct cluster *c, uint32_t line, char *text, void *context);
 bool cluster_each_line(struct cluster *c, const char *text, cluster_line_fn read, void *context);
-
-/* ---- import.c ------------------------------------------------------------------------------ */
-
-struct cluster_import { /* Each may be NULL. */
-    const char *properties_file;
-    char *properties; /* Its text, which the import changes. */
-    const char *version;
-};
-/* The text of a scenario, to be freed; NULL after messages on stderr. Prints its assumptions. */
-char *cluster_import(const struct cluster *c, const struct cluster_import *import);
 
 /* ---- predict.c ----------------------------------------------------------------------------- */
 

@@ -2,21 +2,25 @@
 #define _POSIX_C_SOURCE 200809L
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
 #include "cli/kafka/runbook.h"
+#include "cli/kafka/survey.h"
 #include "nodes/kafka/common/server.h"
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"
 #include "reports/base/errors.h"
 #include "reports/output/output.h"
 #include "scenarios/src/text/decode.h"
+#include "sim/base/text.h"
 
 #define TEXT_MAX ((size_t)256 << 20)
+#define INPUTS_MAX 1000
 
 /* The text of a file, to be freed; NULL after a message. */
-static char *read_text(const char *file, enum decode_fallback fallback)
+static char *read_text(const char *file)
 {
     char *bytes = NULL;
     size_t size = 0;
@@ -33,7 +37,7 @@ static char *read_text(const char *file, enum decode_fallback fallback)
                       : total > TEXT_MAX        ? "larger than 256 MiB"
                                                 : NULL;
     (void)fclose(copy);
-    char *text = why ? NULL : decode_text(bytes, &size, fallback);
+    char *text = why ? NULL : decode_text(bytes, &size, DECODE_GUESS);
     if (!text || strlen(text) != size) {
         errors_in(file, 0, "%s", why ? why : text ? "not a text file" : "out of memory");
         free(text);
@@ -53,53 +57,63 @@ static bool complain(const struct cluster *c, const char *file)
 
 /* ---- import -------------------------------------------------------------------------------- */
 
-/* True also if no file is given. */
-static bool take_file(struct cluster *c, const char *file,
-                      bool (*read)(struct cluster *, const char *))
+/* For a file that a compose file names. Anything but a regular file might never end. */
+static char *read_if_there(const char *file)
 {
-    char *text = file ? read_text(file, DECODE_GUESS) : NULL;
-    const bool good = !file || (text && (read(c, text) || complain(c, file)));
-    free(text);
-    return good;
+    struct stat status;
+    if (stat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return NULL;
+    }
+    return status.st_size > 0 ? read_text(file) : cluster_alloc(1, 1);
+}
+
+/* True also if no file is given. */
+static bool take_file(struct survey *s, const char *file, enum survey_format usual, const char *out)
+{
+    if (file && output_is_same(file, out)) {
+        return errors_add("--out would replace the input %s", file);
+    }
+    char *text = file ? read_text(file) : NULL;
+    return !file || (text && survey_read(s, file, text, usual));
 }
 
 static bool import(int argc, char **argv)
 {
-    const char *word, *topics = NULL, *racks = NULL, *groups = NULL, *out = NULL;
-    struct cluster_import how = {0};
+    const char *words[1 + INPUTS_MAX] = {NULL};
+    const char *topics = NULL, *racks = NULL, *groups = NULL, *properties = NULL;
+    const char *version = NULL, *out = NULL;
     const struct option_row options[] = {{"topics", OPTION_TEXT, &topics, NULL},
                                          {"racks", OPTION_TEXT, &racks, NULL},
-                                         {"properties", OPTION_TEXT, &how.properties_file, NULL},
+                                         {"properties", OPTION_TEXT, &properties, NULL},
                                          {"groups", OPTION_TEXT, &groups, NULL},
-                                         {"version", OPTION_TEXT, &how.version, NULL},
+                                         {"version", OPTION_TEXT, &version, NULL},
                                          {"out", OPTION_FILE, &out, NULL},
                                          {NULL, OPTION_FLAG, NULL, NULL}};
-    if (!options_read(options, argc, argv, &word, 1, 1)) {
+    if (!options_read(options, argc, argv, words, 1, 1 + INPUTS_MAX)) {
         return false;
     }
-    if (!topics || !out) {
-        return errors_add("import needs --topics FILE and --out CLUSTER.json");
+    if (!out || !(words[1] || topics || properties)) {
+        return errors_add("import needs a FILE or --topics FILE, and --out CLUSTER.json");
     }
-    const char *const inputs[] = {topics, racks, groups, how.properties_file};
-    for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++) {
-        if (inputs[i] && output_is_same(inputs[i], out)) {
-            return errors_add("--out would replace the input %s", inputs[i]);
-        }
-    }
+    struct survey s = {.read_file = read_if_there};
     struct cluster c = {0};
-    const bool is_read =
-        take_file(&c, racks, cluster_read_racks) && take_file(&c, topics, cluster_read_topics) &&
-        take_file(&c, groups, cluster_read_groups) &&
-        (!how.properties_file || (how.properties = read_text(how.properties_file, DECODE_LATIN1)));
-    char *text = is_read ? cluster_import(&c, &how) : NULL;
-    const bool good = text && output_write(out, text, strlen(text));
+    bool good = take_file(&s, racks, SURVEY_RACKS, out) &&
+                take_file(&s, topics, SURVEY_TOPICS, out) &&
+                take_file(&s, groups, SURVEY_GROUPS, out) &&
+                take_file(&s, properties, SURVEY_PROPERTIES, out);
+    for (size_t i = 1; good && i <= INPUTS_MAX; i++) {
+        good = take_file(&s, words[i], SURVEY_UNKNOWN, out);
+    }
+    char *text = good && survey_assemble(&s, &c, version) ? cluster_import(&c, &s) : NULL;
+    good = text && output_write(out, text, strlen(text));
     if (good) {
-        printf("Wrote %s: %u partitions of %u topics on %u brokers.\n", out, c.partition_count,
-               c.topic_count, c.broker_count);
+        printf("Wrote %s: %u partition%s of %u topic%s on %u broker%s.\n", out, c.partition_count,
+               SIM_PLURAL(c.partition_count), c.topic_count, SIM_PLURAL(c.topic_count),
+               c.broker_count, SIM_PLURAL(c.broker_count));
     }
     free(text);
-    free(how.properties);
     cluster_release(&c);
+    survey_release(&s);
     return good;
 }
 
@@ -125,6 +139,28 @@ static void print_summary(const struct cluster *c)
         printf(".\n");
     } else {
         printf(". The results assume that the controllers, or ZooKeeper, keep their quorum.\n");
+    }
+}
+
+/* What the results leave out, and the guesses that they rest on. The import keeps those in
+ * "source". */
+static void print_reservations(const struct cluster *c)
+{
+    const struct sim_plan_node *controller = cluster_controller(c);
+    const int64_t replicas = controller->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low;
+    const int64_t spare = replicas - controller->settings[KAFKA_CONTROLLER_MIN_ISR].low;
+    const int fatal = spare > 0 ? (int)spare + 1 : 1;
+    if (!cluster_topic(c, kafka_own_topics[KAFKA_OFFSETS_TOPIC])) {
+        printf(
+            "\nThe topic __consumer_offsets is not among these, so it was not judged. With "
+            "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups.\n",
+            (int)replicas, fatal, SIM_PLURAL(fatal));
+    }
+    if (controller->settings[KAFKA_IMPORTED_IDS].low >= 0) {
+        cluster_print_assumptions(
+            "\nThese results are not an all-clear until you have checked what "
+            "the import assumed:",
+            c->scenario->source);
     }
 }
 
@@ -213,7 +249,7 @@ static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all)
     if (rate < 1 || rate > 1000000000) {
         return errors_add("--rate: expected 1 to 1000000000 records a second");
     }
-    char *text = read_text(file, DECODE_GUESS);
+    char *text = read_text(file);
     const bool good =
         text && ((runbook_read(&runbook, c, text) && runbook_plan(&runbook, c, rate, all)) ||
                  complain(c, file));
@@ -244,6 +280,9 @@ static bool examine(int argc, char **argv, bool plans)
         good = plan(&c, words[2], rate, all);
     } else if (good) {
         cluster_what_if(&c, all);
+    }
+    if (good) {
+        print_reservations(&c);
     }
     cluster_release(&c);
     scenario_release(&scenario);

@@ -1,11 +1,12 @@
 #define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/control_plane.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
+#include "cli/kafka/survey.h"
 #include "reports/base/errors.h"
-#include "scenarios/src/text/properties.h"
 
 #define USUAL_RELEASE 309 /* Releases are 100 * major + minor. */
 #define OLD_HEADER_RELEASE 203
@@ -25,27 +26,48 @@ struct evidence {
     const struct cluster *cluster;
     const char *values[KEYS]; /* NULL: absent or empty. */
     struct control_plane *plane;
+    struct survey *survey;
 };
-
-/* The value of a property, which is noted as having an effect. */
-static const char *use(const struct evidence *e, enum key key)
-{
-    assert(e->plane->used_key_count < sizeof e->plane->used_keys / sizeof *e->plane->used_keys);
-    e->plane->used_keys[e->plane->used_key_count++] = keys[key];
-    return e->values[key];
-}
 
 /* ---- The version --------------------------------------------------------------------------- */
 
-/* Of "3.5.1", "2.8-IV1" or "4.x"; 0 if the text names no release of Apache Kafka. */
-static uint32_t release_of(const char *text)
+/* By Confluent's table "Supported Versions and Interoperability". */
+static uint32_t release_of_confluent(unsigned major, unsigned minor)
 {
-    unsigned major, minor = 99;
-    const int count = text ? sscanf(text, "%1u.%2u", &major, &minor) : 0;
-    if (count < 1 || major > 4 || (count == 1 && strcmp(text + 1, ".x") != 0)) {
+    switch (major) {
+    case 3:
+        return minor < 3 ? 10 : 11;
+    case 4:
+    case 5:
+        return 100 * (major - 3) + minor;
+    case 6:
+        return minor <= 2 ? 206 + minor : 0;
+    case 7:
+    case 8:
+        return 100 * (major - 4) + minor;
+    default:
         return 0;
     }
-    const uint32_t release = 100 * major + minor;
+}
+
+uint32_t control_plane_release(const char *text, bool confluent)
+{
+    static const char *const prefixes[] = {"cp-", "confluent-", "kafka_", "kafka-", "v"};
+    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {
+        if (survey_starts(text, prefixes[i])) {
+            return control_plane_release(text + strlen(prefixes[i]), confluent || i < 2);
+        }
+    }
+    unsigned major, minor = 99;
+    const int count = isdigit((unsigned char)*text) ? sscanf(text, "%1u.%2u", &major, &minor) : 0;
+    if (count < 1 || (count == 1 && strcmp(text + 1, ".x") != 0)) {
+        return 0;
+    }
+    if (major == 2 && minor > 8 && count == 2) { /* Scala's version comes before Kafka's. */
+        return strchr(text, '-') ? control_plane_release(strchr(text, '-') + 1, false) : 0;
+    }
+    const uint32_t release =
+        confluent || major > 4 ? release_of_confluent(major, minor) : 100 * major + minor;
     return release > kafka_release(KAFKA_KRAFT_4_X - 1) ? kafka_release(KAFKA_KRAFT_4_X) : release;
 }
 
@@ -76,11 +98,14 @@ static bool take_version(const struct evidence *e, const char *name)
 {
     const bool zookeeper = strncmp(name, "zk-", 3) == 0;
     const bool has_mode = zookeeper || strncmp(name, "kraft-", 6) == 0;
-    const uint32_t release = release_of(has_mode ? strchr(name, '-') + 1 : name);
+    const uint32_t release = control_plane_release(has_mode ? strchr(name, '-') + 1 : name, false);
     if (!choose_profile(e->plane, has_mode ? zookeeper : uses_zookeeper(e, release), release)) {
         return errors_add("--version %s: expected a release of Apache Kafka, from zk-0.8 to zk-3.9 "
-                          "or from kraft-3.3 to kraft-4.x",
+                          "or from kraft-3.3 to kraft-4.x, or of Confluent Platform, such as 7.5",
                           name);
+    }
+    if (e->survey->release && e->survey->release != release) {
+        printf("--version replaces the version that %s names.\n", e->survey->release_at.file);
     }
     if (strcmp(name, kafka_versions[e->plane->version]) != 0) {
         printf("Version %s is simulated with the rules and defaults of %s.\n", name,
@@ -94,22 +119,74 @@ static bool try_release(const struct evidence *e, uint32_t release)
     return choose_profile(e->plane, uses_zookeeper(e, release), release);
 }
 
+/* The version of an image, a resource or a log. */
+static bool take_surveyed_version(const struct evidence *e)
+{
+    const uint32_t release = e->survey->release;
+    const struct survey_place at = e->survey->release_at;
+    if (try_release(e, release)) {
+        printf("The version in %s is simulated with the rules and defaults of %s.\n", at.file,
+               kafka_versions[e->plane->version]);
+        return true;
+    }
+    if (e->plane->zookeeper) {
+        return errors_in(at.file, at.line,
+                         "this version of Kafka has no ZooKeeper mode, but zookeeper.connect is "
+                         "set; name the version that runs with --version");
+    }
+    SURVEY_ASSUME(e->survey,
+                  "KRaft before Kafka 3.3 is not modelled, so the rules of 3.3 are used.");
+    return try_release(e, kafka_release(KAFKA_KRAFT_3_3));
+}
+
+static bool has_eligible_replicas(const struct cluster *c)
+{
+    kafka_set eligible = 0;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        eligible |= c->partitions[i].info.elr;
+    }
+    return eligible != 0;
+}
+
+/* Eligible leader replicas are on by default only in a cluster that was created with 4.1 or later.
+ * Empty Elr fields prove nothing. */
+static void choose_elr(const struct evidence *e, bool version_is_given)
+{
+    const uint32_t release = kafka_release(e->plane->version);
+    if (release < 400 || survey_value(e->survey, "eligible.leader.replicas.version")) {
+        return;
+    }
+    if (has_eligible_replicas(e->cluster)) {
+        e->plane->enables_elr = release == 400;
+        return;
+    }
+    const bool on = version_is_given && release > 400;
+    e->plane->disables_elr = !on;
+    SURVEY_ASSUME(e->survey,
+                  "Eligible leader replicas (ELR) are assumed to be %s. If `kafka-features.sh "
+                  "describe` shows otherwise, --set eligible.leader.replicas.version=%d can change "
+                  "which records are lost.",
+                  on ? "on" : "off", !on);
+}
+
 /* The first hint that fits the mode decides. KRaft ignores inter.broker.protocol.version. */
 static void guess_version(const struct evidence *e)
 {
     const char *hint = NULL;
-    if (e->cluster->elr && try_release(e, kafka_release(KAFKA_KRAFT_4_X))) {
+    const enum kafka_version with_elr =
+        has_eligible_replicas(e->cluster) ? KAFKA_KRAFT_4_X : KAFKA_KRAFT_4_0;
+    if (e->cluster->elr && try_release(e, kafka_release(with_elr))) {
         hint = "the Elr fields";
-    } else if (uses_zookeeper(e, 0) &&
-               choose_profile(e->plane, true, release_of(use(e, PROTOCOL)))) {
+    } else if (uses_zookeeper(e, 0) && e->values[PROTOCOL] &&
+               choose_profile(e->plane, true, control_plane_release(e->values[PROTOCOL], false))) {
         hint = keys[PROTOCOL];
     } else if (e->cluster->old_header && try_release(e, OLD_HEADER_RELEASE)) {
         hint = "the old format of the topics";
     } else {
         (void)try_release(e, USUAL_RELEASE);
     }
-    printf("The version is assumed to be %s%s%s; --version names another.\n",
-           kafka_versions[e->plane->version], hint ? ", because of " : "", hint ? hint : "");
+    SURVEY_ASSUME(e->survey, "The version is assumed to be %s%s%s; --version names another.",
+                  kafka_versions[e->plane->version], hint ? ", because of " : "", hint ? hint : "");
 }
 
 /* ---- The servers --------------------------------------------------------------------------- */
@@ -128,23 +205,50 @@ static void assume_voters(const struct evidence *e)
 {
     const struct cluster *c = e->cluster;
     struct control_plane *plane = e->plane;
-    const uint32_t listed = count_servers(use(e, BOOTSTRAP));
-    const char *own = use(e, NODE_ID);
+    const uint32_t listed = count_servers(e->values[BOOTSTRAP]);
+    const char *own = e->values[NODE_ID];
     kafka_set voters = own ? kafka_bit(cluster_place(c, strtol(own, NULL, 10))) : 0;
     plane->count = listed < c->broker_count ? listed : c->broker_count;
     for (int32_t place = 0; kafka_set_size(voters) < plane->count; place++) {
         voters |= kafka_bit(place);
     }
-    char *end = plane->assumed_voters;
+    plane->voters = "";
     for (kafka_set left = voters; left; left &= left - 1) {
-        end += snprintf(end, 12, "%s%d", left == voters ? "" : ",",
-                        c->brokers[__builtin_ctzll(left)].id);
+        plane->voters = survey_print(e->survey, "%s%s%d", plane->voters, left == voters ? "" : ",",
+                                     c->brokers[__builtin_ctzll(left)].id);
     }
-    plane->voters = plane->assumed_voters;
-    printf("The controllers are assumed to run on brokers %s. If `kafka-metadata-quorum.sh "
-           "describe --status` shows other voters, add controller.quorum.voters=ID,ID,ID to a copy "
-           "of the properties.\n",
-           plane->voters);
+    SURVEY_ASSUME(
+        e->survey,
+        "The controllers are assumed to run on brokers %s. If `kafka-metadata-quorum.sh "
+        "describe --status` shows other voters, add controller.quorum.voters=ID,ID,ID to a "
+        "copy of the properties.",
+        plane->voters);
+}
+
+/* The controllers of an input that lists the servers; NULL if there are none. */
+static const char *listed_voters(struct survey *s)
+{
+    const char *voters = NULL;
+    for (const struct survey_server *v = s->servers; v < s->servers + s->server_count; v++) {
+        if (v->listed && v->controller) {
+            voters = survey_print(s, "%s%s%d", voters ? voters : "", voters ? "," : "", v->id);
+        }
+    }
+    return voters;
+}
+
+/* Brokers that name different ZooKeeper servers, or none, may belong to different clusters. */
+static void compare_ensembles(const struct evidence *e)
+{
+    struct survey *s = e->survey;
+    for (uint32_t i = 0; e->values[ENSEMBLE] && i < s->server_count; i++) {
+        const char *own = survey_value_on(s, keys[ENSEMBLE], s->servers[i].id);
+        if (s->servers[i].whole && s->servers[i].broker &&
+            (!own || strcmp(own, e->values[ENSEMBLE]) != 0)) {
+            SURVEY_ASSUME(s, "The brokers differ in zookeeper.connect, but are assumed to form one "
+                             "cluster; otherwise import each cluster by itself.");
+        }
+    }
 }
 
 static void take_servers(const struct evidence *e)
@@ -153,12 +257,12 @@ static void take_servers(const struct evidence *e)
     const char *roles = e->values[ROLES];
     const bool combined = roles && strstr(roles, "broker") && strstr(roles, "controller");
     if (plane->zookeeper) {
-        plane->count = count_servers(use(e, ENSEMBLE));
+        plane->count = count_servers(e->values[ENSEMBLE]);
     } else if (!e->values[VOTERS] && combined) {
         assume_voters(e);
     } else {
-        plane->voters = use(e, VOTERS);
-        plane->count = count_servers(plane->voters ? plane->voters : use(e, BOOTSTRAP));
+        plane->voters = e->values[VOTERS];
+        plane->count = count_servers(plane->voters ? plane->voters : e->values[BOOTSTRAP]);
     }
     if (combined) {
         printf("In `fallacy run` controllers have machines of their own; what-if and plan count "
@@ -170,31 +274,22 @@ static void take_servers(const struct evidence *e)
     }
 }
 
-bool control_plane_init(struct control_plane *plane, const struct cluster *c,
-                        const struct cluster_import *import)
+bool control_plane_init(struct survey *s, const struct cluster *c, const char *version)
 {
-    struct evidence e = {.cluster = c, .plane = plane};
-    *plane = (struct control_plane){0};
-    struct properties p = {0};
-    const bool valid = !import->properties || properties_read(&p, import->properties);
-    for (size_t i = 0; i < p.count; i++) {
-        const char *value = properties_trimmed(&p.items[i]);
-        for (enum key key = 0; key < KEYS; key++) {
-            e.values[key] =
-                *value && strcmp(p.items[i].key, keys[key]) == 0 ? value : e.values[key];
-        }
+    struct evidence e = {.cluster = c, .plane = &s->plane, .survey = s};
+    for (enum key key = 0; key < KEYS; key++) {
+        e.values[key] = survey_value(s, keys[key]);
     }
-    free(p.items);
-    if (!valid) {
-        return p.bad_line ? errors_in(import->properties_file, p.bad_line,
-                                      "\\u needs four hexadecimal digits")
-                          : errors_no_memory();
+    if (!e.values[VOTERS] && e.values[ROLES]) {
+        e.values[VOTERS] = listed_voters(s);
     }
-    if (!import->version) {
+    if (!version && !s->release) {
         guess_version(&e);
-    } else if (!take_version(&e, import->version)) {
+    } else if (!(version ? take_version(&e, version) : take_surveyed_version(&e))) {
         return false;
     }
+    choose_elr(&e, version != NULL);
     take_servers(&e);
+    compare_ensembles(&e);
     return true;
 }

@@ -9,14 +9,20 @@ struct control_plane {
     enum kafka_version version;
     bool zookeeper;
     uint32_t count;     /* Of controllers or ZooKeeper servers. */
-    const char *voters; /* In the form of controller.quorum.voters; NULL: unknown. */
-    char assumed_voters[12 * KAFKA_BROKERS_MAX];
-    const char *used_keys[4]; /* The properties that the above follows from. */
-    uint32_t used_key_count;
+    const char *voters; /* Their ids, between commas; NULL: unknown. */
+    bool disables_elr;  /* Although the version has eligible leader replicas by default. */
+    bool enables_elr;   /* Although it has not. */
 };
 
-/* Prints its assumptions; false after a message on stderr. Borrows the text of the properties. */
-bool control_plane_init(struct control_plane *plane, const struct cluster *c,
-                        const struct cluster_import *import);
+struct survey;
+
+/* Fill the survey's `plane`, and add to its assumptions; false after a message. `version` is the
+ * value of --version, or NULL. */
+bool control_plane_init(struct survey *s, const struct cluster *c, const char *version);
+
+/* The release of Apache Kafka, as 100 * major + minor, in "3.5.1", "2.8-IV1", "4.x",
+ * "kafka_2.13-3.9.0" or Confluent's "7.5.0"; 0 if the text names none. With `confluent`, or after
+ * "cp-", numbers below 5 are Confluent's, too. */
+uint32_t control_plane_release(const char *text, bool confluent);
 
 #endif

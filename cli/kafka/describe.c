@@ -11,6 +11,7 @@
 #include "nodes/kafka/metadata/topics.h"
 #include "scenarios/src/text/decode.h"
 #include "scenarios/src/values/suggest.h"
+#include "sim/base/text.h"
 
 #define BLANKS " \t\r"
 #define VENDOR "confluent."
@@ -99,7 +100,7 @@ static bool read_ids(const struct cluster *c, const char *at, struct kafka_assig
 
 /* ---- Brokers ------------------------------------------------------------------------------- */
 
-static bool add_broker(struct cluster *c, uint32_t line, long id)
+bool cluster_add_broker(struct cluster *c, uint32_t line, long id)
 {
     uint32_t place = c->broker_count;
     if (place == KAFKA_BROKERS_MAX) {
@@ -190,7 +191,7 @@ static bool read_rack(struct cluster *c, uint32_t line, char *text, void *contex
     if (cluster_place(c, id) >= 0) {
         return cluster_fail(c, line, "broker %ld is listed twice", id);
     }
-    if (!add_broker(c, line, id)) {
+    if (!cluster_add_broker(c, line, id)) {
         return false;
     }
     if (strcasecmp(rack, "null") != 0) { /* Kafka prints this for a broker without a rack. */
@@ -234,7 +235,7 @@ static bool collect_brokers(struct cluster *c, uint32_t line, char *text, void *
         if (cluster_place(c, id) < 0 && c->brokers[0].zone[0]) {
             return cluster_fail(c, line, "broker %ld is missing in the file of --racks", id);
         }
-        if (cluster_place(c, id) < 0 && !add_broker(c, line, id)) {
+        if (cluster_place(c, id) < 0 && !cluster_add_broker(c, line, id)) {
             return false;
         }
     }
@@ -274,33 +275,44 @@ static bool add_config(struct cluster_topic *topic, const char *at)
     return fits;
 }
 
-static bool refuse_key(struct cluster *c, uint32_t line, const char *topic, const char *key)
+/* A typo is refused; any other key that Kafka does not have is a vendor's. */
+static bool take_unknown_key(struct cluster *c, uint32_t line, const char *topic, const char *key)
 {
     struct suggestion s = {.word = key};
     for (const char *const *known = kafka_topic_keys; *known; known++) {
         suggest_consider(&s, *known);
     }
-    return s.nearest
-               ? cluster_fail(c, line, "topic %.100s: unknown config \"%s\"; did you mean \"%s\"?",
-                              topic, key, s.nearest)
-               : cluster_fail(c, line, "topic %.100s: unknown config \"%s\"", topic, key);
-}
-
-/* The loader checks the keys, too, but knows neither the line nor the topic. */
-static bool check_keys(struct cluster *c, uint32_t line, const struct cluster_topic *topic)
-{
-    char key[100];
-    for (const char *at = topic->configs; at && sscanf(at, " --config %99[^=]", key) == 1;
-         at = strstr(at + 1, " --config ")) {
-        const char *const *known = kafka_topic_keys;
-        while (*known && strcmp(*known, key) != 0) {
-            known++;
-        }
-        if (!*known && strncmp(key, VENDOR, strlen(VENDOR)) != 0) {
-            return refuse_key(c, line, topic->name, key);
-        }
+    if (s.nearest && s.distance <= CLUSTER_TYPO_MAX) {
+        return cluster_fail(c, line, "topic %.100s: unknown config \"%s\"; did you mean \"%s\"?",
+                            topic, key, s.nearest);
+    }
+    if (cluster_may_print(key) && !strstr(c->foreign, key)) {
+        SIM_APPEND(c->foreign, "%s%s", *c->foreign ? ", " : "", key);
     }
     return true;
+}
+
+/* The loader checks the configs, too, but knows neither the line nor the topic. */
+bool cluster_add_config(struct cluster *c, uint32_t line, struct cluster_topic *topic,
+                        const char *at)
+{
+    char key[100], command[sizeof topic->configs + 16];
+    const size_t used = strlen(topic->configs);
+    (void)snprintf(key, sizeof key, "%.*s", (int)strcspn(at, "="), at);
+    for (char *letter = key; *letter; letter++) {
+        *letter = (char)tolower((unsigned char)*letter);
+    }
+    if (!suggest_is_listed(kafka_topic_keys, key) && strncmp(key, VENDOR, strlen(VENDOR)) != 0) {
+        return take_unknown_key(c, line, topic->name, key);
+    }
+    if (!add_config(topic, at)) {
+        return cluster_fail(c, line, "topic %.100s has too many configs", topic->name);
+    }
+    struct kafka_topic_reader reader = {.text = command};
+    struct kafka_topic_order order;
+    (void)snprintf(command, sizeof command, "--topic t%s", topic->configs + used);
+    return kafka_topic_next(&reader, &order) ||
+           cluster_fail(c, line, "INVALID_CONFIG: expected a value that %s allows", key);
 }
 
 /* "a=1,b=x,y,c=2": an item without '=' continues a list, unless it looks like a key. */
@@ -310,22 +322,18 @@ static bool read_configs(struct cluster *c, uint32_t line, const char *at,
     topic->configs[0] = '\0';
     for (bool more = !strchr(BLANKS, *at); more;) {
         const size_t length = strcspn(at, BLANKS ",");
-        if (memchr(at, '=', length) ? !add_config(topic, at)
-                                    : length == 0 || memchr(at, '.', length)) {
-            return cluster_fail(
-                c, line,
-                "Configs: expected key=value, found \"%.60s\"; is the line wrapped or cut off?",
-                at);
+        const bool has_value = memchr(at, '=', length) != NULL;
+        if (has_value && !cluster_add_config(c, line, topic, at)) {
+            return false;
+        }
+        if (!has_value && (length == 0 || memchr(at, '.', length))) {
+            return cluster_fail(c, line,
+                                "Configs: expected key=value; is the line wrapped or cut off?");
         }
         more = at[length] == ',';
         at += length + strspn(at + length, ", ");
     }
-    char command[sizeof topic->configs + 16];
-    struct kafka_topic_reader reader = {.text = command};
-    struct kafka_topic_order order;
-    (void)snprintf(command, sizeof command, "--topic t%s", topic->configs);
-    return kafka_topic_next(&reader, &order) ? check_keys(c, line, topic)
-                                             : cluster_fail(c, line, "%s", reader.error);
+    return true;
 }
 
 static bool read_header(struct cluster *c, uint32_t line, const char *text,
@@ -396,12 +404,19 @@ static bool read_partition(struct cluster *c, uint32_t line, const char *text,
     return read_state(c, line, text, p);
 }
 
-/* A blank line, a warning, or what precedes the output, such as the command. */
+/* "[ops@host kafka]$", "ops@host:~$ exit", "bash-5.1#" or "PS C:\kafka>" */
+static bool is_prompt(const char *text)
+{
+    const char *sign = text + strcspn(text, "$#%>");
+    return *sign && strchr(BLANKS, sign[1]) && !memchr(text, '=', (size_t)(sign - text));
+}
+
+/* A blank line, a warning, a prompt, or what precedes the output. */
 static bool is_harmless(const struct cluster *c, const char *text)
 {
     const bool failed = strstr(text, "Error") || strstr(text, "ERROR") || strstr(text, "Exception");
     return strchr("#$", text[strspn(text, BLANKS)]) ||
-           (!failed && (c->topic_count == 0 || strstr(text, "WARN")));
+           (!failed && (c->topic_count == 0 || strstr(text, "WARN") || is_prompt(text)));
 }
 
 static bool read_line(struct cluster *c, uint32_t line, char *text, void *context)
@@ -409,10 +424,9 @@ static bool read_line(struct cluster *c, uint32_t line, char *text, void *contex
     char name[KAFKA_TOPIC_NAME] = "";
     if (!find(text, "Topic") && !find(text, "Isr")) {
         return is_harmless(c, text) ||
-               cluster_fail(c, line,
-                            "expected a topic or a partition, found \"%.80s\"; did the tool fail, "
-                            "or is a line wrapped?",
-                            text);
+               cluster_fail(
+                   c, line,
+                   "expected a topic or a partition; did the tool fail, or is a line wrapped?");
     }
     if (!read_name(c, line, find(text, "Topic"), name)) {
         return false;
@@ -535,15 +549,9 @@ static void add_member(struct cluster *c, const char *name, uint32_t topic, cons
     }
     struct cluster_group *g =
         i < c->group_count ? &c->groups[i] : cluster_append(&c->groups, &c->group_count, sizeof *g);
-    const uint64_t hash = sim_hash_bytes(id, strlen(id));
     (void)snprintf(g->name, sizeof g->name, "%s", name);
     g->topic = topic;
-    for (i = 0; i < g->member_count && g->members[i] != hash;) {
-        i++;
-    }
-    if (i == g->member_count && i < sizeof g->members / sizeof *g->members) {
-        g->members[g->member_count++] = hash;
-    }
+    cluster_add_member(g, sim_hash_bytes(id, strlen(id)));
 }
 
 static bool is_number(const char *word)

@@ -1,17 +1,17 @@
-/* `fallacy kafka import`: a described cluster as a scenario. The draft names the operator's
- * server.properties; the loader checks it, and the scenario is written with its values instead. */
-#include "cli/kafka/cluster.h"
+/* `fallacy kafka import`: a described cluster as a scenario. The loader checks a draft, and the
+ * scenario is written from its plan. */
+#include "cli/kafka/survey.h"
 
 #include <cjson/cJSON.h>
 #include <stdlib.h>
 
-#include "cli/kafka/control_plane.h"
 #include "nodes/kafka/group/assignor.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/write/write.h"
 
 #define PRODUCERS_MAX 10
 #define CONSUMERS_MAX 800
+#define OFFSETS_REPLICAS "offsets.topic.replication.factor"
 
 /* ---- Settings that are texts --------------------------------------------------------------- */
 
@@ -121,18 +121,15 @@ static cJSON *add_group(cJSON *root, const char *kind, const char *name, uint32_
     return cJSON_AddObjectToObject(node, "config");
 }
 
-static bool has_eligible_replicas(const struct cluster *c)
+static void put_number(cJSON *config, const char *key, uint32_t number)
 {
-    kafka_set eligible = 0;
-    for (uint32_t i = 0; i < c->partition_count; i++) {
-        eligible |= c->partitions[i].info.elr;
-    }
-    return eligible != 0;
+    cJSON_DeleteItemFromObject(config, key);
+    cJSON_AddNumberToObject(config, key, number);
 }
 
-static void add_servers(cJSON *root, const struct cluster *c, const struct cluster_import *import,
-                        const struct control_plane *plane)
+static void add_servers(cJSON *root, const struct cluster *c, const struct survey *s)
 {
+    const struct control_plane *plane = &s->plane;
     const char *name = plane->zookeeper ? "zookeeper" : "controller";
     (void)add_group(root, plane->zookeeper ? "zookeeper" : "kafka_controller", name, plane->count,
                     zones_of_voters(c, plane->voters));
@@ -148,22 +145,39 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct clust
     if (plane->voters) {
         cJSON_AddStringToObject(config, "imported.voters", plane->voters);
     }
-    if (import->properties_file) {
-        cJSON_AddStringToObject(config, "server.properties", import->properties_file);
-        cJSON_AddFalseToObject(config, "zookeeper.metadata.migration.enable");
+    for (const cJSON *setting = s->config->child; setting; setting = setting->next) {
+        cJSON_AddItemToObject(config, setting->string, cJSON_Duplicate(setting, true));
     }
-    if (c->broker_count < 3) {
-        cJSON_AddNumberToObject(config, "offsets.topic.replication.factor", c->broker_count);
+    const cJSON *offsets = cJSON_GetObjectItem(config, OFFSETS_REPLICAS);
+    if (c->broker_count < (uint32_t)(offsets ? offsets->valueint : 3)) {
+        put_number(config, OFFSETS_REPLICAS, c->broker_count);
     }
-    if (plane->version == KAFKA_KRAFT_4_0 && has_eligible_replicas(c)) { /* Off by default. */
-        cJSON_AddNumberToObject(config, "eligible.leader.replicas.version", 1);
+    if (plane->enables_elr || plane->disables_elr) {
+        put_number(config, "eligible.leader.replicas.version", plane->enables_elr);
     }
+}
+
+/* The clients have a zone of their own, so that they outlive the loss of any other. NULL if the
+ * zones are unknown, or if there is no room for another. */
+static cJSON *zone_of_clients(const struct cluster *c)
+{
+    char name[SIM_NAME_MAX] = "clients";
+    for (uint32_t i = 2; cluster_zone(c, name); i++) {
+        (void)snprintf(name, sizeof name, "clients%u", i);
+    }
+    cJSON *zones = zones_of(c, false);
+    const bool fits = zones && cJSON_GetArraySize(zones) < SIM_ZONES_MAX;
+    cJSON_Delete(zones);
+    return fits ? cJSON_CreateString(name) : NULL;
 }
 
 static cJSON *add_clients(cJSON *root, const struct cluster *c, const char *kind, const char *name,
                           uint32_t count, const char *topics)
 {
-    cJSON *config = add_group(root, kind, name, count, zones_of(c, false));
+    cJSON *zone = zone_of_clients(c);
+    cJSON *zones = zone ? cJSON_CreateArray() : zones_of(c, false);
+    cJSON_AddItemToArray(zones, zone);
+    cJSON *config = add_group(root, kind, name, count, zones);
     cJSON_AddStringToObject(config, "bootstrap.servers", "broker");
     cJSON_AddStringToObject(config, "topic", topics);
     return config;
@@ -182,11 +196,20 @@ static void add_producers(cJSON *root, const struct cluster *c)
     }
 }
 
+/* Add the members of `row` that `all` lacks, as many as fit. */
+static void unite_members(struct cluster_group *all, const struct cluster_group *row)
+{
+    for (uint32_t m = 0; m < row->member_count; m++) {
+        cluster_add_member(all, row->members[m]);
+    }
+}
+
 /* List the topics of a group from its row `first` on, as many as a consumer can subscribe to, and
- * mark their rows. Returns the most members that any of them has; 0 if none fits. */
+ * mark their rows. Returns the number of their members; 0 if none fits. */
 static uint32_t list_topics(const struct cluster *c, uint32_t first, bool *listed, char *list)
 {
-    uint32_t members = 0, topics = 0, partitions = 0;
+    struct cluster_group all = {0};
+    uint32_t topics = 0, partitions = 0;
     for (uint32_t g = first; g < c->group_count && topics < KAFKA_CLIENT_TOPICS; g++) {
         const struct cluster_group *row = &c->groups[g];
         const struct cluster_topic *topic = &c->topics[row->topic];
@@ -195,10 +218,10 @@ static uint32_t list_topics(const struct cluster *c, uint32_t first, bool *liste
             list += snprintf(list, KAFKA_TOPIC_NAME + 1, "%s%s", topics++ ? "," : "", topic->name);
             listed[g] = true;
             partitions += topic->count;
-            members = row->member_count > members ? row->member_count : members;
+            unite_members(&all, row);
         }
     }
-    return members;
+    return all.member_count;
 }
 
 static void add_consumers(cJSON *root, const struct cluster *c)
@@ -244,38 +267,37 @@ static void stop_brokers_that_are_down(cJSON *root, const struct cluster *c)
     }
 }
 
-/* The loader's notes, without the properties that the import itself has used. */
-static void print_notes(const struct scenario *scenario, const struct control_plane *plane)
+static void print_list(const char *title, const struct survey_list *list, const char *last)
 {
-    uint32_t shown = 0;
-    char key[200];
-    int length;
-    fputs(scenario->warnings ? scenario->warnings : "", stdout);
-    for (const char *at = scenario->without_effect;
-         at && sscanf(at, " %199[^,]%n", key, &length) == 1; at += length + (at[length] == ',')) {
-        bool used = false;
-        for (uint32_t i = 0; i < plane->used_key_count; i++) {
-            used |= strcmp(key, plane->used_keys[i]) == 0;
-        }
-        if (!used) {
-            printf("%s%s", shown++ ? ", " : "Settings that the model ignores: ", key);
-        }
+    for (uint32_t i = 0; i < list->count; i++) {
+        printf("%s%s", i ? ", " : title, list->items[i]);
     }
-    fputs(shown ? "\n" : "", stdout);
+    if (last && *last) {
+        printf("%s%s", list->count ? ", " : title, last);
+    }
+    (void)fputs(list->count || (last && *last) ? "\n" : "", stdout);
 }
 
-char *cluster_import(const struct cluster *c, const struct cluster_import *import)
+/* A line for each; NULL if there are none. */
+static const char *assumptions_of(struct survey *s)
 {
-    struct control_plane plane;
-    if (!control_plane_init(&plane, c, import)) {
-        return NULL;
+    const char *text = NULL;
+    for (uint32_t i = 0; i < s->assumptions.count; i++) {
+        text = survey_print(s, "%s%s%s", i ? text : "", i ? "\n" : "", s->assumptions.items[i]);
     }
+    return text;
+}
+
+char *cluster_import(const struct cluster *c, struct survey *s)
+{
     cJSON *root = cJSON_Parse("{\"title\": \"Draft\", \"duration\": \"60s\", \"memory\": "
                               "\"1GiB\", \"topology\": {}, \"nodes\": [], \"faults\": []}");
-    cJSON_AddItemToObject(cJSON_GetObjectItem(root, "topology"), "zones", zones_of(c, false));
+    cJSON *zones = zones_of(c, false);
+    cJSON_AddItemToArray(zones, zone_of_clients(c));
+    cJSON_AddItemToObject(cJSON_GetObjectItem(root, "topology"), "zones", zones);
     cJSON_AddStringToObject(
         root, "why", "Add faults and run it, or ask fallacy kafka what-if and fallacy kafka plan.");
-    add_servers(root, c, import, &plane);
+    add_servers(root, c, s);
     add_producers(root, c);
     add_consumers(root, c);
     stop_brokers_that_are_down(root, c);
@@ -286,10 +308,14 @@ char *cluster_import(const struct cluster *c, const struct cluster_import *impor
     if (draft && scenario_parse(&scenario, "draft", draft, strlen(draft), NULL, 0) == SIM_OK) {
         const struct scenario_words words = {.title = "An imported Kafka cluster",
                                              .why = scenario.why,
+                                             .source = assumptions_of(s),
                                              .answer =
                                                  "{offline_partitions} partitions have no leader, "
                                                  "and {refusing_partitions} refuse writes."};
-        print_notes(&scenario, &plane);
+        (void)fputs(scenario.warnings ? scenario.warnings : "", stdout);
+        print_list("Settings that the model ignores: ", &s->ignored, scenario.without_effect);
+        print_list("Ignored, because they are not settings of Kafka: ", &s->foreign, c->foreign);
+        cluster_print_assumptions("Assumptions, which what-if and plan repeat:", words.source);
         text = scenario_write(&scenario.plan, &words, &problem);
     }
     for (size_t i = 0; !text && (i == 0 || i < scenario.error_count); i++) {

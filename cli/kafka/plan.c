@@ -46,11 +46,15 @@ static const char *possible_causes(enum cluster_action action)
     }
 }
 
-static void print_fragile(const struct cluster *c, bool all)
+static void print_fragile(const struct cluster *c, const struct runbook *runbook, bool all)
 {
+    kafka_set stopped = 0;
+    for (uint32_t i = 0; i < runbook->count; i++) {
+        stopped |= runbook->steps[i].action < CLUSTER_RETURN ? runbook->steps[i].brokers : 0;
+    }
     bool *fragile = cluster_alloc(c->partition_count, sizeof *fragile);
     for (uint32_t i = 0; i < c->partition_count; i++) {
-        fragile[i] = !cluster_has_spare(c, i);
+        fragile[i] = !cluster_has_spare(c, i) && (c->partitions[i].info.isr & stopped);
     }
     cluster_print_names(c, "no spare in-sync replica even before the first step", fragile, all);
     free(fragile);
@@ -195,7 +199,7 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rat
     printf(exhaustive
                ? "\nNo order of these steps avoids the harm.\n"
                : "\nNo order was found that avoids the harm; there are too many to try all.\n");
-    print_fragile(c, all);
+    print_fragile(c, runbook, all);
     struct runbook replacing;
     if (runbook_replace_at_once(&replacing, runbook, c)) {
         (void)runbook_reorder(&replacing, c);

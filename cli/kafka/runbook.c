@@ -111,8 +111,8 @@ static bool read_step(struct cluster *c, uint32_t line, char *text, void *contex
     while (strcasecmp(verb, actions[step.action]) != 0) {
         if (++step.action == CLUSTER_ACTIONS) {
             return cluster_fail(
-                c, line, "expected roll, stop, lose, destroy, return or replace, found \"%.80s\"",
-                verb);
+                c, line, "expected roll, stop, lose, destroy, return or replace, found \"%.*s\"",
+                (int)strcspn(verb, "=:"), verb); /* A misplaced file may have passwords. */
         }
     }
     if (runbook->count == RUNBOOK_STEPS_MAX) {

@@ -1,6 +1,7 @@
 /* `fallacy kafka`: clusters as Kafka's tools print them, predictions against full runs, and plans.
  */
 #include "cli/kafka/runbook.h"
+#include "cli/kafka/survey.h"
 #include "sim/base/rng.h"
 #include "tests/support/command_line.h"
 #include "tests/support/scenarios.h"
@@ -25,8 +26,11 @@ TestSuite(kafka_cluster, .init = make_folder, .fini = remove_folder);
 
 static void import(const char *described, const char *version)
 {
-    cr_assert(cluster_read_topics(&cluster, described), "%s", cluster.problem);
-    char *text = cluster_import(&cluster, &(struct cluster_import){.version = version});
+    struct survey survey = {0};
+    cr_assert(survey_read(&survey, "topics", strdup(described), SURVEY_TOPICS));
+    cr_assert(survey_assemble(&survey, &cluster, version));
+    char *text = cluster_import(&cluster, &survey);
+    survey_release(&survey);
     cr_assert(text);
     cluster_release(&cluster);
     must_parse(&scenario, text);
@@ -446,7 +450,8 @@ Test(kafka_cluster, chooses_the_newest_profile_that_is_not_above_the_release)
     EXPECT_EXIT(0, IMPORT_GIVEN " --version zk-3.4", "of zk-2.8");
     EXPECT_EXIT(0, IMPORT_GIVEN " --version 3.5.1", "of kraft-3.3");
     EXPECT_EXIT(2, IMPORT_GIVEN " --version zk-4.0", "expected a release");
-    EXPECT_EXIT(2, IMPORT_GIVEN " --version 7.5", "expected a release");
+    EXPECT_EXIT(0, IMPORT_GIVEN " --version 7.6", "of kraft-3.6");
+    EXPECT_EXIT(2, IMPORT_GIVEN " --version 9.5", "expected a release");
     EXPECT_EXIT(0, IMPORT_GIVEN " --version 4.0.1");
     shell("grep -q 'eligible.leader.replicas.version\": 1' $D/c.json");
     GIVEN(THREE, "zookeeper.connect=z:1\ninter.broker.protocol.version=2.7-IV2", "");

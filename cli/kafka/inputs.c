@@ -1,0 +1,341 @@
+/* Detects the format of an input, and has what its readers share. */
+#include "cli/kafka/survey.h"
+
+#include <ctype.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include "reports/base/errors.h"
+#include "scenarios/src/text/decode.h"
+#include "scenarios/src/text/properties.h"
+
+#define NOTES_MAX 500
+
+/* ---- Memory and texts ---------------------------------------------------------------------- */
+
+void *survey_own(struct survey *s, void *memory)
+{
+    void **slot = cluster_append((void *)&s->owned, &s->owned_count, sizeof *slot);
+    return *slot = memory;
+}
+
+char *survey_print(struct survey *s, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vsnprintf(NULL, 0, format, arguments);
+    va_end(arguments);
+    const size_t size = length > 0 ? (size_t)length + 1 : 1;
+    char *text = cluster_alloc(size, 1);
+    va_start(arguments, format);
+    (void)vsnprintf(text, size, format, arguments);
+    va_end(arguments);
+    return survey_own(s, text);
+}
+
+void survey_release(struct survey *s)
+{
+    for (uint32_t i = 0; i < s->topic_count; i++) {
+        free(s->topics[i].configs.items);
+    }
+    for (uint32_t i = 0; i < s->owned_count; i++) {
+        free(s->owned[i]);
+    }
+    free((void *)s->owned);
+    free(s->settings);
+    free(s->topics);
+    free(s->resources);
+    free((void *)s->ignored.items);
+    free((void *)s->foreign.items);
+    free((void *)s->assumptions.items);
+    cJSON_Delete(s->config);
+    cJSON_Delete(s->trees);
+    *s = (struct survey){0};
+}
+
+char *survey_line(char **text)
+{
+    return *text && **text ? strsep(text, "\n") : NULL;
+}
+
+char *survey_trim(char *text)
+{
+    while (decode_blank(text) > 0) {
+        text += decode_blank(text);
+    }
+    char *end = text;
+    for (char *at = text; *at;) {
+        const size_t blank = decode_blank(at) + (*at == '\n');
+        at += blank ? blank : 1;
+        end = blank ? end : at;
+    }
+    *end = '\0';
+    return text;
+}
+
+bool survey_starts(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+int32_t survey_number(const char *text)
+{
+    char *end = NULL;
+    const long long number = text && isdigit((unsigned char)*text) ? strtoll(text, &end, 10) : -1;
+    return end && !*end && number <= INT32_MAX ? (int32_t)number : -1;
+}
+
+/* ---- Findings ------------------------------------------------------------------------------ */
+
+void survey_add_pair(struct survey_pairs *pairs, const char *key, const char *value,
+                     struct survey_place at)
+{
+    struct survey_pair *pair = cluster_append((void *)&pairs->items, &pairs->count, sizeof *pair);
+    *pair = (struct survey_pair){key, value, at};
+}
+
+const struct survey_pair *survey_pair(const struct survey_pairs *pairs, const char *key)
+{
+    for (uint32_t i = pairs->count; i-- > 0;) {
+        if (strcmp(pairs->items[i].key, key) == 0) {
+            return &pairs->items[i];
+        }
+    }
+    return NULL;
+}
+
+void survey_note(struct survey_list *list, const char *item)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i], item) == 0) {
+            return;
+        }
+    }
+    if (list->count <= NOTES_MAX) {
+        const char **slot = cluster_append((void *)&list->items, &list->count, sizeof *slot);
+        *slot = list->count > NOTES_MAX ? "and more" : item;
+    }
+}
+
+bool survey_refuse(const struct survey_pair *pair, const char *expected)
+{
+    const struct survey_place at = pair->at;
+    const char *variable = strstr(pair->value, "${");
+    if (strstr(pair->value, "{{")) {
+        return errors_in(at.file, at.line,
+                         "%s is a template; import the output of `helm template` instead",
+                         pair->key);
+    }
+    if (variable) {
+        return errors_in(
+            at.file, at.line,
+            "%s needs the variable %.*s, which has no value; for a compose file export "
+            "it or add it to .env, and otherwise write its value in a copy of the file",
+            pair->key, (int)strspn(variable + 2, VARIABLE_LETTERS), variable + 2);
+    }
+    return errors_in(at.file, at.line, "%s: expected %s", pair->key, expected);
+}
+
+struct survey_topic *survey_add_topic(struct survey *s, const char *name, struct survey_place at)
+{
+    struct survey_topic *topic = cluster_append((void *)&s->topics, &s->topic_count, sizeof *topic);
+    *topic = (struct survey_topic){.name = name, .at = at};
+    return topic;
+}
+
+bool survey_keep(struct survey_text *kept, const char *file, const char *text)
+{
+    if (kept->file) {
+        return errors_in(file, 0, "%s is the same kind of listing; pass only one of them",
+                         kept->file);
+    }
+    *kept = (struct survey_text){file, text};
+    return true;
+}
+
+void survey_add_release(struct survey *s, uint32_t release, struct survey_place at)
+{
+    if (release && s->release && release != s->release) {
+        SURVEY_ASSUME(s, "The inputs name several versions of Kafka, and the oldest is used; "
+                         "--version names another.");
+    }
+    if (release && (!s->release || release < s->release)) {
+        s->release = release;
+        s->release_at = at;
+    }
+}
+
+/* ---- Formats ------------------------------------------------------------------------------- */
+
+static bool starts_with_key(const char *line)
+{
+    char key[100];
+    (void)snprintf(key, sizeof key, "%.*s", (int)strcspn(line, " \t=:"), line);
+    return strchr(key, '.') && survey_is_key(key);
+}
+
+static enum survey_format format_of_line(const char *line)
+{
+    const char *start = line + strspn(line, " \t");
+    if (*start == '#' || *start == '!' || !*start) {
+        return SURVEY_UNKNOWN;
+    }
+    if (strstr(line, "KafkaConfig values:")) {
+        return SURVEY_DUMP;
+    }
+    if (survey_starts(start, "services:") || survey_starts(start, "apiVersion:") ||
+        survey_starts(start, "image:") || survey_starts(line, "kind:")) {
+        return SURVEY_YAML;
+    }
+    if (strcasestr(line, "PartitionCount:") ||
+        (strcasestr(line, "Partition:") && strcasestr(line, "Isr:"))) {
+        return SURVEY_TOPICS;
+    }
+    if (survey_starts(start, "Metadata for ") || strstr(line, ", isrs:")) {
+        return SURVEY_KCAT;
+    }
+    if ((strcasestr(line, "configs for ") && strstr(line, " are")) || strstr(line, " sensitive=")) {
+        return SURVEY_CONFIGS;
+    }
+    if (strstr(line, "CURRENT-OFFSET")) {
+        return SURVEY_GROUPS;
+    }
+    if (*line == '{') {
+        return SURVEY_JSON;
+    }
+    if (starts_with_key(start)) {
+        return SURVEY_PROPERTIES;
+    }
+    const char *variable = strstr(line, "KAFKA_");
+    if (variable && (variable == line || strchr(" \t\"'", variable[-1]))) {
+        variable += strspn(variable, VARIABLE_LETTERS);
+        variable += strspn(variable, " ");
+        return *variable == '=' || *variable == ':' ? SURVEY_VARIABLES : SURVEY_UNKNOWN;
+    }
+    return strstr(line, "(id: ") ? SURVEY_RACKS : SURVEY_UNKNOWN;
+}
+
+static enum survey_format detect(const char *text)
+{
+    enum survey_format best = SURVEY_UNKNOWN;
+    char line[400];
+    while (*text) {
+        const size_t length = strcspn(text, "\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)length, text);
+        const enum survey_format format = format_of_line(line);
+        best = format < best ? format : best;
+        text += length + (text[length] == '\n');
+    }
+    return best;
+}
+
+static bool read_properties(struct survey *s, const char *file, char *text)
+{
+    struct properties properties = {0};
+    struct survey_pairs pairs = {0};
+    bool good = properties_read(&properties, text) ||
+                (properties.bad_line
+                     ? errors_in(file, properties.bad_line, "\\u needs four hexadecimal digits")
+                     : errors_no_memory());
+    for (size_t i = 0; good && i < properties.count; i++) {
+        const struct property *p = &properties.items[i];
+        survey_add_pair(&pairs, p->key, properties_trimmed(p),
+                        (struct survey_place){file, p->line});
+    }
+    good = good && survey_configure(s, &pairs,
+                                    (struct survey_scope){survey_id(&pairs), SURVEY_STATIC, false});
+    free(properties.items);
+    free(pairs.items);
+    return good;
+}
+
+static bool read_documents(struct survey *s, const char *file, const char *text)
+{
+    const cJSON *documents = yaml_tree_read(s, file, text);
+    const cJSON *document;
+    bool good = documents != NULL, found = false;
+    cJSON_ArrayForEach(document, documents)
+    {
+        if (yaml_tree_get(document, "brokers") && yaml_tree_get(document, "topics")) {
+            good = good && kcat_read_json(s, file, document);
+            found = true;
+        } else if (yaml_tree_get(document, "kind")) {
+            strimzi_collect(s, file, document, &found);
+        } else {
+            good = good && compose_read(s, file, document, &found);
+        }
+    }
+    return good &&
+           (found ||
+            errors_in(file, 0,
+                      "found no Kafka server or topic; expected a compose file with a Kafka "
+                      "service, Strimzi's Kafka, KafkaNodePool or KafkaTopic, or the "
+                      "output of `kcat -L -J`. If the cluster is in several files, import "
+                      "the output of `docker compose config` or `helm template`"));
+}
+
+/* A pasted command may precede JSON. Its lines become blank, so that the others keep their numbers.
+ */
+static char *without_preamble(char *text)
+{
+    const char *start = *text == '{' ? text : strstr(text, "\n{");
+    for (char *at = text; start && at < start; at++) {
+        *at = *at == '\n' ? '\n' : ' ';
+    }
+    return text;
+}
+
+/* Remove what a terminal or a web page adds: colours, no-break spaces and Markdown's fences. */
+static void tidy(char *text)
+{
+    char *end = text;
+    for (const char *at = text; *at;) {
+        if (survey_starts(at, "\033[")) {
+            at += 2 + strspn(at + 2, "0123456789;");
+            at += isalpha((unsigned char)*at) != 0;
+        } else if (survey_starts(at, "```") && (end == text || end[-1] == '\n')) {
+            at += strcspn(at, "\n");
+        } else if (survey_starts(at, NO_BREAK_SPACE)) {
+            *end++ = ' ';
+            at += strlen(NO_BREAK_SPACE);
+        } else {
+            *end++ = *at++;
+        }
+    }
+    *end = '\0';
+}
+
+bool survey_read(struct survey *s, const char *file, char *text, enum survey_format usual)
+{
+    tidy(text);
+    const bool detects = usual != SURVEY_RACKS && usual != SURVEY_GROUPS;
+    const enum survey_format detected = detects ? detect(text) : usual;
+    (void)survey_own(s, text);
+    switch (detected == SURVEY_UNKNOWN ? usual : detected) {
+    case SURVEY_DUMP:
+        return printed_read_dump(s, file, text);
+    case SURVEY_YAML:
+        return read_documents(s, file, text);
+    case SURVEY_JSON:
+        return read_documents(s, file, without_preamble(text));
+    case SURVEY_TOPICS:
+        return survey_keep(&s->listing, file, text);
+    case SURVEY_KCAT:
+        return kcat_read_text(s, file, text);
+    case SURVEY_CONFIGS:
+        return printed_read_configs(s, file, text);
+    case SURVEY_GROUPS:
+        return survey_keep(&s->groups, file, text);
+    case SURVEY_VARIABLES:
+        return variables_read(s, file, text);
+    case SURVEY_PROPERTIES:
+        return read_properties(s, file, text);
+    case SURVEY_RACKS:
+        return survey_keep(&s->racks, file, text);
+    default:
+        return errors_in(
+            file, 0,
+            "the format is unknown; `fallacy help kafka` lists the formats. A table of "
+            "racks needs --racks, and a Helm chart needs `helm template` first");
+    }
+}

@@ -1,0 +1,228 @@
+/* What the inputs of `fallacy kafka import` say about a cluster.
+ *
+ *     inputs.c     detects the format of a file, and calls its reader
+ *     yaml_tree.c  reads YAML and JSON for compose.c, strimzi.c and kcat.c
+ *     variables.c  turns the KAFKA_* variables of an image into settings
+ *     printed.c    reads the settings that kafka-configs.sh and a starting broker print
+ *     settings.c   keeps the settings of each server, and chooses one value for the model
+ *     assemble.c   fills the tables of a cluster, and assumes what no input says
+ *
+ * The inputs have passwords. So only values that the model uses are kept, and no message quotes a
+ * line or a value that was refused. A function that returns false has reported the reason. */
+#ifndef CLI_KAFKA_SURVEY_H
+#define CLI_KAFKA_SURVEY_H
+
+#include <cjson/cJSON.h>
+
+#include "cli/kafka/control_plane.h"
+
+#define SURVEY_ALL (-1) /* In place of a server's id: every server. */
+#define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)
+#define VARIABLE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
+
+/* If the lines of a file suggest several formats, the first of these is taken. */
+enum survey_format {
+    SURVEY_DUMP,
+    SURVEY_YAML,
+    SURVEY_TOPICS,
+    SURVEY_KCAT,
+    SURVEY_CONFIGS,
+    SURVEY_GROUPS,
+    SURVEY_JSON,
+    SURVEY_VARIABLES,
+    SURVEY_PROPERTIES,
+    SURVEY_RACKS,
+    SURVEY_UNKNOWN
+};
+
+struct survey_place {
+    const char *file;
+    uint32_t line; /* 0: the whole file. */
+};
+
+struct survey_pair {
+    const char *key;
+    const char *value;
+    struct survey_place at;
+};
+
+struct survey_pairs { /* The last value of a key counts. Start with all zero; free `items`. */
+    struct survey_pair *items;
+    uint32_t count;
+};
+
+/* A later one overrides an earlier one. */
+enum survey_rank { SURVEY_OF_IMAGE, SURVEY_STATIC, SURVEY_DYNAMIC_DEFAULT, SURVEY_DYNAMIC };
+
+struct survey_scope {
+    int32_t server; /* Its id, or SURVEY_ALL. */
+    enum survey_rank rank;
+    bool printed; /* By Kafka: the keys are spelled right, and most have their defaults. */
+};
+
+struct survey_setting {
+    struct survey_pair pair;
+    struct survey_scope scope;
+};
+
+struct survey_server {
+    int32_t id;
+    bool broker;
+    bool controller;
+    bool whole;  /* Its configuration was read: a setting that it lacks has the default. */
+    bool listed; /* By an input that lists the servers of the cluster. */
+    struct survey_place at;
+};
+
+struct survey_topic {
+    const char *name;
+    uint32_t partitions; /* 0: not given, like the next. */
+    uint32_t replicas;
+    bool declared; /* The input creates it; else it only has its configs. */
+    struct survey_pairs configs;
+    struct survey_place at;
+};
+
+struct survey_text {
+    const char *file; /* NULL: there is none. */
+    const char *text;
+};
+
+struct survey_resource { /* Of Strimzi. */
+    const char *file;
+    const cJSON *tree;
+};
+
+struct survey_list { /* Without duplicates. */
+    const char **items;
+    uint32_t count;
+};
+
+struct survey { /* Start with all zero but `read_file`. */
+    /* The text of a file that an input names, to be freed; NULL if it cannot be read. */
+    char *(*read_file)(const char *file);
+
+    struct survey_server servers[SURVEY_SERVERS_MAX];
+    uint32_t server_count;
+    struct survey_setting *settings;
+    uint32_t setting_count;
+    struct survey_topic *topics;
+    uint32_t topic_count;
+    struct survey_resource *resources;
+    uint32_t resource_count;
+    struct survey_text racks, groups;
+    struct survey_text listing;          /* In the form of kafka-topics.sh --describe. */
+    bool listing_lacks_configs;          /* It comes from kcat. */
+    bool listing_lacks_lines;            /* Its lines are not those of the file. */
+    int32_t live_ids[KAFKA_BROKERS_MAX]; /* The brokers that kcat lists. */
+    uint32_t live_count;
+    bool has_configuration; /* Of some server. */
+    uint32_t release;       /* The lowest that an input names, as 100 * major + minor; 0: none. */
+    struct survey_place release_at;
+
+    struct survey_list ignored;     /* Kafka's keys that the model lacks. */
+    struct survey_list foreign;     /* Other keys. */
+    struct survey_list assumptions; /* Sentences; each says what would settle it. */
+
+    struct control_plane plane; /* From survey_assemble(), like the next. */
+    cJSON *config;              /* The settings of the model's servers. */
+
+    cJSON *trees;
+    void **owned;
+    uint32_t owned_count;
+};
+
+/* ---- inputs.c ------------------------------------------------------------------------------ */
+
+/* Read a file of any format; `usual` is assumed if none is detected. Takes `text`, and borrows
+ * `file`. */
+bool survey_read(struct survey *s, const char *file, char *text, enum survey_format usual);
+void survey_release(struct survey *s);
+
+/* Memory that is freed with the survey. */
+void *survey_own(struct survey *s, void *memory);
+char *survey_print(struct survey *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Cut the next line off a text, and return it; NULL at the end. */
+char *survey_line(char **text);
+/* Without the blanks at both ends; changes the text. */
+char *survey_trim(char *text);
+bool survey_starts(const char *text, const char *prefix);
+/* The value of a text that is a whole number up to INT32_MAX; else -1, also for NULL. */
+int32_t survey_number(const char *text);
+void survey_add_pair(struct survey_pairs *pairs, const char *key, const char *value,
+                     struct survey_place at);
+const struct survey_pair *survey_pair(const struct survey_pairs *pairs, const char *key);
+void survey_note(struct survey_list *list, const char *item);
+#define SURVEY_ASSUME(s, ...) survey_note(&(s)->assumptions, survey_print(s, __VA_ARGS__))
+/* Report a value as not `expected`, or name the variable or template that it still has. */
+bool survey_refuse(const struct survey_pair *pair, const char *expected);
+struct survey_topic *survey_add_topic(struct survey *s, const char *name, struct survey_place at);
+/* Keep `text` as the only one of its kind. */
+bool survey_keep(struct survey_text *kept, const char *file, const char *text);
+void survey_add_release(struct survey *s, uint32_t release, struct survey_place at);
+
+/* ---- settings.c ---------------------------------------------------------------------------- */
+
+/* Is this a key of Kafka's servers, or of the model's? */
+bool survey_is_key(const char *key);
+/* Check a setting, and keep it, or list it as ignored. Borrows its texts. */
+bool survey_set(struct survey *s, const struct survey_pair *pair, struct survey_scope scope);
+/* The server with this id, which is added as a broker if it is new; NULL if there are too many. */
+struct survey_server *survey_server(struct survey *s, int32_t id, struct survey_place at);
+/* node.id or broker.id; SURVEY_ALL if a configuration has no valid one. */
+int32_t survey_id(const struct survey_pairs *pairs);
+/* Take the whole configuration of a server. */
+bool survey_configure(struct survey *s, const struct survey_pairs *pairs,
+                      struct survey_scope scope);
+/* The value on one server; NULL if it is not set. */
+const char *survey_value_on(const struct survey *s, const char *key, int32_t server);
+/* The value on the first broker that has one. */
+const char *survey_value(const struct survey *s, const char *key);
+/* Make s->config; the version must be known. */
+void survey_choose_settings(struct survey *s);
+
+/* ---- The readers; they may change the text, which the survey owns --------------------------- */
+
+/* An array of the documents, owned by the survey; NULL after a message. Scalars are strings or
+ * null, and aliases and merge keys are resolved. A mapping may repeat a key; the last counts. */
+const cJSON *yaml_tree_read(struct survey *s, const char *file, const char *text);
+/* Follow a path of keys between blanks, such as "spec kafka"; NULL if there is nothing. */
+const cJSON *yaml_tree_get(const cJSON *tree, const char *path);
+const char *yaml_tree_text(const cJSON *tree, const char *path); /* "" unless it is a scalar. */
+struct survey_place yaml_tree_place(const char *file, const cJSON *tree);
+
+/* `found` is set if the document has a Kafka server. */
+bool compose_read(struct survey *s, const char *file, const cJSON *document, bool *found);
+/* Collect resources; `found` is set if the document has one. Then take all of them together. */
+void strimzi_collect(struct survey *s, const char *file, const cJSON *document, bool *found);
+bool strimzi_read(struct survey *s);
+bool kcat_read_text(struct survey *s, const char *file, char *text);
+bool kcat_read_json(struct survey *s, const char *file, const cJSON *document);
+bool printed_read_dump(struct survey *s, const char *file, char *text);
+bool printed_read_configs(struct survey *s, const char *file, char *text);
+
+/* ---- variables.c --------------------------------------------------------------------------- */
+
+enum image { IMAGE_UNKNOWN, IMAGE_OTHER_KAFKA, IMAGE_APACHE, IMAGE_BITNAMI, IMAGE_CONFLUENT_LOCAL };
+
+/* The kind of an image, and in `release` the Kafka release of its tag, or 0. */
+enum image variables_image(const char *name, uint32_t *release);
+/* Add the variables of an env file, a shell script or a `docker run` command. */
+void variables_collect(struct survey *s, const char *file, char *text, struct survey_pairs *found);
+/* Replace $NAME, ${NAME} and ${NAME:-DEFAULT} as Docker Compose does: from the environment, else
+ * from `known`. A variable without a value stays, as ${NAME}. */
+char *variables_expand(struct survey *s, const char *text, const struct survey_pairs *known);
+/* Take a server with these variables, or `count` servers without an id; a `count` of 0 is for a
+ * file that does not list the cluster. */
+bool variables_configure(struct survey *s, const struct survey_pairs *variables, enum image image,
+                         uint32_t count, struct survey_place at);
+bool variables_read(struct survey *s, const char *file, char *text);
+
+/* ---- assemble.c and import.c --------------------------------------------------------------- */
+
+/* Fill an empty cluster, after all files are read. `version` may be NULL. */
+bool survey_assemble(struct survey *s, struct cluster *c, const char *version);
+/* The text of a scenario, to be freed; NULL after messages. Prints what is ignored and assumed. */
+char *cluster_import(const struct cluster *c, struct survey *s);
+
+#endif
