@@ -146,7 +146,7 @@ Test(kafka_inputs, reads_both_forms_of_kcat_alike_and_pessimistically)
 {
     EXPECT_EXIT(0, IMPORT IN "kcat.json");
     shell("mv $D/c.json $D/first.json");
-    EXPECT_EXIT(0, (IMPORT " --topics")IN "kcat.txt", "3 partitions of 2 topics on 4 brokers",
+    EXPECT_EXIT(0, (IMPORT " --topics" IN "kcat.txt"), "3 partitions of 2 topics on 4 brokers",
                 "Broker 3 is not in the Isr", "so 2 is assumed");
     shell("cmp $D/c.json $D/first.json");
     EXPECT_EXIT(0, WHAT_IF, "1 have no leader", "no writes: orders-0 orders-1", "kafka-configs.sh");
