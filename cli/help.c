@@ -245,6 +245,9 @@ const struct command commands[] = {
         {"rate", "N", "for plan: records per second, spread evenly over all partitions (default: "
             "1000)"},
         {"all", NULL, "list every affected partition and every harmful pair"},
+        {"json", NULL, "for what-if and plan: print the results as JSON"},
+        {"fail-on", "LIST", "for what-if and plan: exit with 1 on any of loss, outage and "
+            "assumption, such as loss,outage"},
         {"set", "PATH=VALUE", "change the scenario or a broker setting, such as "
             "min.insync.replicas=3; repeatable"}),
      LINES("The import detects the format of a FILE: a compose file, KAFKA_* variables, Strimzi's "

@@ -206,6 +206,19 @@ void cluster_print_names(const struct cluster *c, const char *title, const bool 
     printf(more > 0 ? " and %u more\n" : "\n", more);
 }
 
+void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked)
+{
+    cJSON *names = cJSON_AddArrayToObject(object, key);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        char name[KAFKA_TOPIC_NAME + 12];
+        if (marked[i]) {
+            (void)snprintf(name, sizeof name, "%s-%u", c->topics[c->partitions[i].info.topic].name,
+                           c->partitions[i].number);
+            cJSON_AddItemToArray(names, cJSON_CreateString(name));
+        }
+    }
+}
+
 /* ---- From a scenario ----------------------------------------------------------------------- */
 
 const struct sim_plan_node *cluster_controller(const struct cluster *c)

@@ -13,6 +13,7 @@
 #ifndef SCENARIOS_CLUSTER_CLUSTER_H
 #define SCENARIOS_CLUSTER_CLUSTER_H
 
+#include <cjson/cJSON.h>
 #include <stdio.h>
 
 #include "nodes/kafka/metadata/elect.h"
@@ -50,6 +51,12 @@ struct cluster_group { /* A consumer group and one of its topics. */
     uint32_t topic;
     uint32_t member_count;
     uint64_t members[16]; /* As described: hashes of their ids. Further members are left out. */
+};
+
+struct cluster_findings { /* Of what-if or plan. */
+    cJSON *json;          /* If not NULL, the results are added to it instead of being printed. */
+    bool loss;            /* Acknowledged records are lost. */
+    bool outage; /* A partition stays without a leader or writes, or the controllers lose quorum. */
 };
 
 /* Start with all zero. Brokers are in the order of their ids; a kafka_set has them by place. */
@@ -118,6 +125,8 @@ void cluster_print_assumptions(const char *title, const char *text);
 void cluster_print_brokers(const struct cluster *c, kafka_set brokers);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all);
+/* Add the names of the marked partitions as an array. */
+void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked);
 
 /* ---- describe.c: to be called in this order ------------------------------------------------ */
 
@@ -180,7 +189,8 @@ uint64_t cluster_harm_rank(struct cluster_harm harm); /* Greater is worse; 0: no
 
 /* ---- what_if.c ----------------------------------------------------------------------------- */
 
-/* Print the harm of each loss; `all`: with every harmful pair and every partition by name. */
-void cluster_what_if(const struct cluster *c, bool all);
+/* Print the harm of each loss; `all`: with every harmful pair and every partition by name. The
+ * findings are about the losses of one broker or one zone. */
+void cluster_what_if(const struct cluster *c, bool all, struct cluster_findings *findings);
 
 #endif

@@ -13,6 +13,7 @@
 #include "nodes/kafka/config/review.h"
 #include "reports/base/errors.h"
 #include "reports/output/output.h"
+#include "reports/story/result_json.h"
 #include "scenarios/src/text/decode.h"
 #include "sim/base/text.h"
 
@@ -142,8 +143,14 @@ static void print_summary(const struct cluster *c)
     }
 }
 
-/* What the results leave out, and the guesses that they rest on. The import keeps those in
- * "source". */
+/* A line for each guess of the import, or NULL. */
+static const char *assumptions_of(const struct cluster *c)
+{
+    return cluster_controller(c)->settings[KAFKA_IMPORTED_IDS].low >= 0 ? c->scenario->source
+                                                                        : NULL;
+}
+
+/* What the results leave out, and the guesses that they rest on. */
 static void print_reservations(const struct cluster *c)
 {
     const struct sim_plan_node *controller = cluster_controller(c);
@@ -156,12 +163,62 @@ static void print_reservations(const struct cluster *c)
             "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups.\n",
             (int)replicas, fatal, SIM_PLURAL(fatal));
     }
-    if (controller->settings[KAFKA_IMPORTED_IDS].low >= 0) {
-        cluster_print_assumptions(
-            "\nThese results are not an all-clear until you have checked what "
-            "the import assumed:",
-            c->scenario->source);
+    cluster_print_assumptions(
+        "\nThese results are not an all-clear until you have checked what the import assumed:",
+        assumptions_of(c));
+}
+
+/* Releases the findings' JSON. */
+static bool print_json(const struct cluster *c, struct cluster_findings *findings)
+{
+    cJSON *json = findings->json;
+    char *copy = assumptions_of(c) ? strdup(assumptions_of(c)) : NULL, *rest = copy;
+    cJSON_AddBoolToObject(json, "loss", findings->loss);
+    cJSON_AddBoolToObject(json, "outage", findings->outage);
+    cJSON *list = cJSON_AddArrayToObject(json, "assumptions");
+    for (const char *line; (line = survey_line(&rest));) {
+        cJSON_AddItemToArray(list, cJSON_CreateString(line));
     }
+    free(copy);
+    findings->json = NULL;
+    return result_json_print(json);
+}
+
+enum gate { GATE_LOSS, GATE_OUTAGE, GATE_ASSUMPTION, GATES };
+
+/* The value of --fail-on, which may be NULL. */
+static bool read_gates(const char *text, bool gates[GATES])
+{
+    static const char *const names[GATES] = {"loss", "outage", "assumption"};
+    for (const char *at = text; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
+        const size_t length = strcspn(at, ",");
+        size_t i = 0;
+        while (i < GATES && (strncmp(names[i], at, length) != 0 || names[i][length])) {
+            i++;
+        }
+        if (i == GATES) {
+            return errors_add(
+                "--fail-on %s: expected loss, outage or assumption, or several between commas",
+                text);
+        }
+        gates[i] = true;
+    }
+    return true;
+}
+
+static int apply_gates(const struct cluster *c, const struct cluster_findings *findings,
+                       const bool gates[GATES])
+{
+    const char *reason = gates[GATE_LOSS] && findings->loss       ? "acknowledged records are lost"
+                         : gates[GATE_OUTAGE] && findings->outage ? "there is an outage"
+                         : gates[GATE_ASSUMPTION] && assumptions_of(c)
+                             ? "the results rest on assumptions"
+                             : NULL;
+    if (reason) {
+        (void)fflush(stdout);
+        errors_note("--fail-on: %s", reason);
+    }
+    return reason ? EXIT_UNMET : EXIT_MET;
 }
 
 static bool load(struct cluster *c, struct scenario *scenario, const char *file,
@@ -213,8 +270,8 @@ static bool find_group(const char *file, const char *setting, uint32_t *group)
         const int64_t topics = kafka_value(cluster_controller(&c), "topics");
         *group = cluster_controller(&c)->group;
         if (topics >= 0 && strstr(scenario.plan.texts[topics], setting)) {
-            printf("Topics with their own %s keep it; edit their Configs and import again.\n",
-                   setting);
+            errors_note("topics with their own %s keep it; edit their Configs and import again",
+                        setting);
         }
     }
     cluster_release(&c);
@@ -243,7 +300,8 @@ static bool load_changed(struct cluster *c, struct scenario *scenario, const cha
     return good;
 }
 
-static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all)
+static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all,
+                 struct cluster_findings *findings)
 {
     struct runbook runbook;
     if (rate < 1 || rate > 1000000000) {
@@ -251,42 +309,49 @@ static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all)
     }
     char *text = read_text(file);
     const bool good =
-        text && ((runbook_read(&runbook, c, text) && runbook_plan(&runbook, c, rate, all)) ||
-                 complain(c, file));
+        text &&
+        ((runbook_read(&runbook, c, text) && runbook_plan(&runbook, c, rate, all, findings)) ||
+         complain(c, file));
     free(text);
     return good;
 }
 
-static bool examine(int argc, char **argv, bool plans)
+static int examine(int argc, char **argv, bool plans)
 {
     const char *words[3];
     struct option_list sets = {0};
     uint64_t rate = 1000;
-    bool all = false;
-    const struct option_row options[] = {{"rate", OPTION_U64, &rate, NULL},
-                                         {"all", OPTION_FLAG, &all, NULL},
-                                         {"set", OPTION_LIST, &sets, NULL},
-                                         {NULL, OPTION_FLAG, NULL, NULL}};
+    const char *fail_on = NULL;
+    bool all = false, json = false, gates[GATES] = {false};
+    const struct option_row options[] = {
+        {"rate", OPTION_U64, &rate, NULL},        {"all", OPTION_FLAG, &all, NULL},
+        {"set", OPTION_LIST, &sets, NULL},        {"json", OPTION_FLAG, &json, NULL},
+        {"fail-on", OPTION_TEXT, &fail_on, NULL}, {NULL, OPTION_FLAG, NULL, NULL}};
     if (!options_read(plans ? options : options + 1, argc, argv, words, 2 + plans, 2 + plans)) {
-        return false;
+        return EXIT_INPUT;
     }
     struct scenario scenario = {0};
     struct cluster c = {0};
-    bool good = load_changed(&c, &scenario, words[1], sets);
-    if (good) {
+    struct cluster_findings findings = {.json = json ? cJSON_CreateObject() : NULL};
+    bool good = load_changed(&c, &scenario, words[1], sets) && read_gates(fail_on, gates);
+    if (good && !json) {
         print_summary(&c);
     }
     if (good && plans) {
-        good = plan(&c, words[2], rate, all);
+        good = plan(&c, words[2], rate, all, &findings);
     } else if (good) {
-        cluster_what_if(&c, all);
+        cluster_what_if(&c, all, &findings);
     }
-    if (good) {
+    if (good && json) {
+        good = print_json(&c, &findings);
+    } else if (good) {
         print_reservations(&c);
     }
+    const int code = good ? apply_gates(&c, &findings, gates) : EXIT_INPUT;
+    cJSON_Delete(findings.json);
     cluster_release(&c);
     scenario_release(&scenario);
-    return good;
+    return code;
 }
 
 int command_kafka(int argc, char **argv)
@@ -297,7 +362,7 @@ int command_kafka(int argc, char **argv)
         good = import(argc, argv);
     } else if (strcmp(verb, "plan") == 0 || strcmp(verb, "what-if") == 0 ||
                strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0) {
-        good = examine(argc, argv, *verb == 'p');
+        return examine(argc, argv, *verb == 'p');
     } else {
         errors_add("expected import, what-if or plan; see fallacy help kafka");
     }

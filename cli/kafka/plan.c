@@ -5,8 +5,9 @@
 #include <stdlib.h>
 
 struct report {
-    struct cluster state; /* Predicted, to see which replicas are destroyed. */
-    bool *gone;           /* Room for a mark for each partition. */
+    struct cluster state;             /* Predicted, to see which replicas are destroyed. */
+    bool *gone;                       /* Room for a mark for each partition. */
+    struct cluster_findings findings; /* Of all tables so far. */
     bool all;
     bool lost;  /* The last table has lost records. */
     bool worse; /* A simulated step has left a partition worse than at first. */
@@ -118,6 +119,23 @@ static struct cluster_harm predict_step(struct report *r, const struct runbook_s
     return harm;
 }
 
+static void add_step(const struct report *r, const struct runbook_step *step,
+                     const struct runbook_result *result, bool no_quorum)
+{
+    const struct cluster *c = &r->state;
+    cJSON *item = cJSON_CreateObject();
+    cJSON_AddItemToArray(cJSON_GetObjectItem(r->findings.json, "steps"), item);
+    cJSON_AddStringToObject(item, "step", step->text);
+    cluster_add_names(item, "no_leader", c, result->offline);
+    cluster_add_names(item, "no_writes", c, result->refusing);
+    cluster_add_names(item, "losing_records", c, result->lossy);
+    cluster_add_names(item, "losing_older_records", c, r->gone);
+    cJSON_AddBoolToObject(item, "no_quorum", no_quorum);
+    cJSON_AddNumberToObject(item, "records_lost", (double)result->lost);
+    cJSON_AddNumberToObject(item, "outage_ns", (double)result->outage_ns);
+    cJSON_AddBoolToObject(item, "outage_ongoing", result->outage_lasts);
+}
+
 static void print_step(void *context, const struct runbook_step *step,
                        const struct runbook_result *result)
 {
@@ -125,6 +143,12 @@ static void print_step(void *context, const struct runbook_step *step,
     struct cluster *c = &r->state;
     const kafka_set concerned = cluster_concerned(c, step->action, step->brokers);
     const struct cluster_harm harm = predict_step(r, step, result);
+    r->findings.loss |= result->lost > 0 || harm.lossy > 0;
+    r->findings.outage |= is_worse(c, result) || harm.no_quorum;
+    if (r->findings.json) {
+        add_step(r, step, result, harm.no_quorum);
+        return;
+    }
     print_row(c, step, result, count_of(c, r->gone) > 0);
     print_skipped(c, step, concerned);
     cluster_print_names(c,
@@ -157,17 +181,27 @@ static bool print_table(const struct runbook *runbook, struct cluster *c,
     struct report *r = rehearsal->context;
     r->state = cluster_fork(c);
     r->gone = cluster_alloc(c->partition_count, sizeof *r->gone);
-    printf("%-28s%10s %10s %13s %9s\n", "step", "no leader", "no writes", "records lost", "outage");
+    if (!r->findings.json) {
+        printf("%-28s%10s %10s %13s %9s\n", "step", "no leader", "no writes", "records lost",
+               "outage");
+    }
     const bool good = runbook_rehearse(runbook, c, rehearsal);
     free(r->state.partitions);
     free(r->gone);
     return good;
 }
 
-bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all)
+bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all,
+                  struct cluster_findings *findings)
 {
-    struct report report = {.all = all};
+    struct report report = {.findings = *findings, .all = all};
     const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
+    if (findings->json) {
+        cJSON_AddArrayToObject(findings->json, "steps");
+        const bool good = print_table(runbook, c, &rehearsal);
+        *findings = report.findings;
+        return good;
+    }
     const uint64_t given = runbook_harm(runbook, c);
     printf("The load is %" PRIu64
            " records a second with acks=all, from a minute before the first step on.\n",
@@ -179,6 +213,7 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rat
     if (!print_table(runbook, c, &rehearsal)) {
         return false;
     }
+    *findings = report.findings;
     if (given == 0 && report.worse) {
         printf(
             "\nThe election rules alone do not predict this harm, so no other order is tried.\n");

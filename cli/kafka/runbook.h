@@ -54,7 +54,9 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
 
 /* ---- plan.c -------------------------------------------------------------------------------- */
 
-/* Print the results, and a better order if there is one. `all`: name every partition. */
-bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all);
+/* Print the results, and a better order if there is one. `all`: name every partition. The
+ * findings are about the given order. */
+bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all,
+                  struct cluster_findings *findings);
 
 #endif

@@ -119,7 +119,49 @@ static void print_losses(const struct cluster *c, struct losses losses, const ch
     free(losses.list);
 }
 
-void cluster_what_if(const struct cluster *c, bool all)
+/* Releases the losses. */
+static void add_losses(cJSON *json, const char *key, const struct cluster *c, struct losses losses)
+{
+    cJSON *list = cJSON_AddArrayToObject(json, key);
+    bool *marked = cluster_alloc(c->partition_count, sizeof *marked);
+    for (uint32_t n = 0; n < losses.count; n++) {
+        const struct loss *loss = &losses.list[n];
+        struct cluster after = cluster_fork(c);
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddItemToArray(list, item);
+        (void)cluster_apply(&after, CLUSTER_LOSE, loss->brokers);
+        cJSON_AddStringToObject(item, "name", loss->name);
+        cJSON *ids = cJSON_AddArrayToObject(item, "brokers");
+        for (kafka_set left = loss->brokers; left; left &= left - 1) {
+            cJSON_AddItemToArray(ids, cJSON_CreateNumber(c->brokers[__builtin_ctzll(left)].id));
+        }
+        for (enum cluster_service s = CLUSTER_OFFLINE; s > CLUSTER_SERVES; s--) {
+            for (uint32_t i = 0; i < c->partition_count; i++) {
+                marked[i] = falls_to(c, &after, i, s);
+            }
+            cluster_add_names(item, s == CLUSTER_OFFLINE ? "no_leader" : "no_writes", c, marked);
+        }
+        for (uint32_t i = 0; i < c->partition_count; i++) {
+            marked[i] = after.partitions[i].complete == 0;
+        }
+        cluster_add_names(item, "losing_records", c, marked);
+        cJSON_AddBoolToObject(item, "no_quorum", loss->harm.no_quorum);
+        free(after.partitions);
+    }
+    free(marked);
+    free(losses.list);
+}
+
+static void note_findings(struct cluster_findings *findings, struct losses losses)
+{
+    for (uint32_t i = 0; i < losses.count; i++) {
+        const struct cluster_harm harm = losses.list[i].harm;
+        findings->loss |= harm.lossy > 0;
+        findings->outage |= harm.offline > 0 || harm.refusing > 0 || harm.no_quorum;
+    }
+}
+
+void cluster_what_if(const struct cluster *c, bool all, struct cluster_findings *findings)
 {
     struct losses brokers = {0};
     struct losses zones = {0};
@@ -137,6 +179,14 @@ void cluster_what_if(const struct cluster *c, bool all)
             (void)snprintf(loss->name, sizeof loss->name, "brokers %d and %d", c->brokers[a].id,
                            c->brokers[b].id);
         }
+    }
+    note_findings(findings, brokers);
+    note_findings(findings, zones);
+    if (findings->json) {
+        add_losses(findings->json, "one_broker", c, brokers);
+        add_losses(findings->json, "one_zone", c, zones);
+        add_losses(findings->json, "two_brokers", c, pairs);
+        return;
     }
     print_losses(c, brokers, "one broker", KAFKA_BROKERS_MAX, all);
     print_losses(c, zones, "one zone", KAFKA_BROKERS_MAX, all);

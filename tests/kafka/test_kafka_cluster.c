@@ -480,3 +480,43 @@ Test(kafka_cluster, sets_a_broker_setting_by_its_name)
     EXPECT_EXIT(0, IMPORT_GIVEN " --version zk-3.9");
     EXPECT_EXIT(0, WHAT_IF " --set min.insync.replicas=3", "no writes: b-0\n");
 }
+
+Test(kafka_cluster, fails_only_on_the_conditions_that_are_named)
+{
+    GIVEN(HEADER(1) PARTITION(0, HEALTHY), "", "stop 1 2");
+    EXPECT_EXIT(0, IMPORT_GIVEN);
+    EXPECT_EXIT(0, WHAT_IF " --fail-on loss,outage");
+    EXPECT_EXIT(1, WHAT_IF " --fail-on assumption", "rest on assumptions");
+    EXPECT_EXIT(2, WHAT_IF " --fail-on loss,", "expected loss, outage");
+    EXPECT_EXIT(0, PLAN " --fail-on loss");
+    EXPECT_EXIT(1, PLAN " --fail-on loss,outage", "there is an outage");
+    GIVEN(HEADER(1) PARTITION(0, "1 Replicas: 1 Isr: 1\n"), "", "destroy 1");
+    EXPECT_EXIT(0, IMPORT_GIVEN " --version 3.9");
+    EXPECT_EXIT(1, WHAT_IF " --fail-on outage");
+    EXPECT_EXIT(0, WHAT_IF " --fail-on loss,assumption");
+    EXPECT_EXIT(1, PLAN " --fail-on loss", "records are lost");
+}
+
+/* Expect the first entry under `list` in the last output to name only a-0 under `key`. */
+static void expect_json(const char *list, const char *key, bool outage)
+{
+    cJSON *json = cJSON_ParseWithOpts(output, NULL, true);
+    char *names = cJSON_PrintUnformatted(
+        cJSON_GetObjectItem(cJSON_GetArrayItem(cJSON_GetObjectItem(json, list), 0), key));
+    cr_assert(names, "%s", output);
+    cr_expect_str_eq(names, "[\"a-0\"]");
+    cr_expect_eq(cJSON_IsTrue(cJSON_GetObjectItem(json, "outage")), outage);
+    cr_expect_eq(cJSON_GetArraySize(cJSON_GetObjectItem(json, "assumptions")), 1);
+    cJSON_free(names);
+    cJSON_Delete(json);
+}
+
+Test(kafka_cluster, prints_its_results_as_json)
+{
+    GIVEN(HEADER(1) PARTITION(0, HEALTHY), "", "stop 1 2");
+    EXPECT_EXIT(0, IMPORT_GIVEN);
+    EXPECT_EXIT(0, WHAT_IF " --json");
+    expect_json("two_brokers", "no_writes", false);
+    EXPECT_EXIT(0, PLAN " --json");
+    expect_json("steps", "no_writes", true);
+}
