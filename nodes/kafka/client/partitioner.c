@@ -79,16 +79,16 @@ static bool has_leader(const struct kafka_routes *routes, uint32_t topic, uint32
     return routes->list[kafka_routes_index(routes, topic, partition)].leader >= 0;
 }
 
-/* The first partition from `start` on that has a leader; `start` if there is none. */
-static uint32_t next_available(const struct kafka_routes *routes, uint32_t topic, uint32_t start)
+/* The first partition after `last` that has a leader; `last` if there is none. */
+static uint32_t next_available(const struct kafka_routes *routes, uint32_t topic, uint32_t last)
 {
     const uint32_t count = routes->known[topic].partitions;
     for (uint32_t i = 0; i < count; i++) {
-        if (has_leader(routes, topic, (start + i) % count)) {
-            return (start + i) % count;
+        if (has_leader(routes, topic, (last + 1 + i) % count)) {
+            return (last + 1 + i) % count;
         }
     }
-    return start % count;
+    return last;
 }
 
 /* A random partition that has a leader, if any has one. */
@@ -173,7 +173,7 @@ static SIM_RARE void move_on(struct kafka_producer *p, struct sim_env *env, uint
 {
     struct kafka_sticky *s = &p->sticky[topic];
     if (s->chosen && !has_rule(p, KAFKA_RULE_STICKY_PARTITIONER)) {
-        s->partition = next_available(&p->routes, topic, s->partition + 1);
+        s->partition = next_available(&p->routes, topic, s->partition);
     } else if (!is_librdkafka(p) && has_rule(p, KAFKA_RULE_UNIFORM_STICKY) &&
                more_setting(p, env, KAFKA_PRODUCER_ADAPTIVE)) {
         s->partition = any_short_queue(p, env, topic);
