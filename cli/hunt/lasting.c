@@ -368,7 +368,8 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
                            : "After other changes, the test may miss the bug.");
     tree_set(test, "why", cJSON_CreateString(text));
     tree_set(test, "seeds", cJSON_CreateNumber((double)l->seeds));
-    if (!tree_get(test, "expect")) {
+    /* Only reads that bypass the log test lease_safety, and a fix may send them through the log. */
+    if (!tree_get(test, "expect") && !strstr(l->check, "lease_safety")) {
         demand(test, l->check, "holds", sample->tested, sample);
     }
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
