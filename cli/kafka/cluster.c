@@ -273,8 +273,10 @@ static void take_topic(struct cluster *c, const struct kafka_image *image,
                                            : (uint32_t)settings[KAFKA_CONTROLLER_PARTITIONS].low;
     topic->min_isr = (uint32_t)kafka_topic_get(&order->topic, KAFKA_CONFIG_MIN_ISR,
                                                settings[KAFKA_CONTROLLER_MIN_ISR].low);
-    topic->unclean = kafka_topic_get(&order->topic, KAFKA_CONFIG_UNCLEAN,
-                                     settings[KAFKA_CONTROLLER_UNCLEAN].low);
+    const bool obeyed = cluster_controller(c)->kind == &kafka_broker_kind ||
+                        kafka_has_rule(c->rules, KAFKA_RULE_KRAFT_UNCLEAN_SETTING);
+    topic->unclean = obeyed && kafka_topic_get(&order->topic, KAFKA_CONFIG_UNCLEAN,
+                                               settings[KAFKA_CONTROLLER_UNCLEAN].low);
     for (uint32_t i = 0; i < topic->count; i++) {
         struct kafka_assignment a;
         if (!given || !kafka_assignment_next(&given, &order->ids, &a)) {
