@@ -35,7 +35,8 @@ def transcript(program: Path, scenario: str) -> str:
     text = ""
     for command in SCENARIOS[scenario]:
         words = [command, f"scenarios/{scenario}.json"]
-        done = subprocess.run([program, *words], cwd=ROOT, capture_output=True, text=True, check=False)
+        done = subprocess.run(["fallacy", *words], executable=program, cwd=ROOT, capture_output=True,
+                              text=True, check=False)
         output = re.sub(r"events in \S+ \S+ of real time", "events in ... of real time", done.stdout)
         text += f"$ fallacy {' '.join(words)}\n{output}{done.stderr}[exit code {done.returncode}]\n"
     return text
