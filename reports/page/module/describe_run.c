@@ -111,7 +111,11 @@ static void add_operations(struct page_trace *trace, const struct sim_world *wor
         if (rows[i].outcome == SIM_OUTCOME_OK && type->result && o->function != SIM_TXN) {
             say_result(&words, &rows[i], type->list);
         }
-        page_trace_add_operation(trace, &rows[i], sim_operation_reads(kind, o), stale[i], &words);
+        struct sim_history_row row = rows[i];
+        if (row.outcome == SIM_OUTCOME_FAIL && kind->fails_when_unable) {
+            row.server = SIM_NOBODY; /* The page takes a failure with a server for an answer. */
+        }
+        page_trace_add_operation(trace, &row, sim_operation_reads(kind, o), stale[i], &words);
     }
     free(stale);
 }

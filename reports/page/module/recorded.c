@@ -110,7 +110,7 @@ static const char events_sql[] =
 
 static const char operations_sql[] =
     "select o.client, o.sequence, o.function_id, o.due_ns, o.invoke_ns, coalesce(o.return_ns, -1), "
-    "  coalesce(o.server, -1), o.attempts, o.outcome_id, v.function, "
+    "  iif(o.served is 0, -1, coalesce(o.server, -1)), o.attempts, o.outcome_id, v.function, "
     "  coalesce(v.arguments, 'k' || o.key || coalesce(' expected ' || o.expected, '') || "
     "    coalesce(' = ' || o.value, ''), v.parts), o.result "
     "from operation o join operations v using (operation) order by operation";

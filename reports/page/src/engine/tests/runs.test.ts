@@ -5,7 +5,7 @@ import { fileOfSpec, whatIf } from '../changes';
 import { Remote, SILENCE_MAX_MS } from '../remote';
 import { withExpectation } from '../task';
 import { firstDifference, leadershipChangeNs } from '../time';
-import { EventKind, MessageClass, type RunSpec, type WhatIf } from '../types';
+import { EventKind, MessageClass, type RunSpec, served, type WhatIf } from '../types';
 import { fallacy, playground, sql, temporary } from './program';
 
 const { engine } = playground;
@@ -40,6 +40,13 @@ test('an isolated leader is stale from the election of its successor on', async 
   expect(nodes[0].unreachable).toEqual([3]);
   expect(logs[3].commit).toBeLessThan(logs[2].commit);
   expect(new Set(isolated.messages.class)).toEqual(new Set(Object.values(MessageClass)));
+});
+
+test('an order that a shop cancels because its bank is down is not served', async () => {
+  const shop = await open('commerce/charge_once', 'faults=[{"at": "0s", "crash": "bank"}]');
+  const cancelled = shop.operations.filter(({ outcome }) => outcome === 'fail');
+  expect(cancelled.length).toBeGreaterThan(0);
+  expect(cancelled.filter(served)).toEqual([]);
 });
 
 test('a Kafka partition has leaders and logs of its own', async () => {
