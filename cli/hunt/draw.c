@@ -19,7 +19,7 @@ static bool states(const struct draw *d, const char *key)
 static const cJSON *declared(const struct draw *d, uint32_t group, const char *key)
 {
     const cJSON *found = NULL;
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         found = part->group == group && tree_get(part->json, key) ? part->json : found;
     }
@@ -133,11 +133,11 @@ static void add_checks(struct draw *d)
 {
     bool safe = true;
     const cJSON *item;
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         safe &= !tree_get(part->json, "unsafe");
     }
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         cJSON_ArrayForEach(item, tree_get(part->json, "checks"))
         {
@@ -199,7 +199,7 @@ static void draw_times(struct draw *d)
     for (uint32_t i = 0; i < d->plan->fault_count; i++) {
         raise_to(&d->duration_ns, d->plan->faults[i].at_ns + 8 * d->timeout_ns);
     }
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         cJSON_ArrayForEach(fault, tree_get(part->json, "setup"))
         {
@@ -229,7 +229,7 @@ static void draw_machines(struct draw *d)
         tree_set(rule, "latency", draw_range(high_ns / DRAW_ONE_OF(d, 1, 2, 2, 10, 10), high_ns));
         add_link(d, rule);
     }
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         if (tree_get(part->json, "link") && !states(d, "links")) {
             add_link(d, draw_fill(d, part->group, tree_get(part->json, "link")));

@@ -59,7 +59,7 @@ static void add_family(struct menu *m, const cJSON *templates, uint32_t group, b
 static void collect(const struct draw *d, struct menu *m, uint32_t groups)
 {
     const cJSON *item;
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         const bool wanted = groups >> part->group & 1;
         cJSON_ArrayForEach(item, tree_get(part->json, "survives"))
@@ -199,7 +199,7 @@ static bool draw_outages(struct draw *d)
     const uint64_t begin_ns =
         d->warm_up_ns + draw_on_log_scale(d, d->timeout_ns, 4 * d->timeout_ns);
     bool any = false;
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         const cJSON *outage = tree_pick(&d->rng, tree_get(part->json, "outages"));
         if (outage && draw_percent(d, 80)) {
@@ -246,7 +246,7 @@ void draw_faults(struct draw *d)
 {
     const cJSON *stated = d->system->tree;
     const cJSON *item;
-    DRAW_EACH_PART(part, d)
+    DRAW_EACH_PART(d)
     {
         cJSON_ArrayForEach(item, tree_get(part->json, "setup"))
         {

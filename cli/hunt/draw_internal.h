@@ -29,8 +29,9 @@ struct draw {
     uint64_t settle_ns; /* The longest that a part declares; 0: none does. */
 };
 
-#define DRAW_EACH_PART(part, d)                                                                    \
-    for (const struct draw_part *part = (d)->parts; (part) < (d)->parts + (d)->part_count; (part)++)
+/* Declares the variable `part`. */
+#define DRAW_EACH_PART(d)                                                                          \
+    for (const struct draw_part *part = (d)->parts; part < (d)->parts + (d)->part_count; part++)
 #define DRAW_ONE_OF(d, ...)                                                                        \
     ((const uint64_t[]){__VA_ARGS__}[sim_rng_between(                                              \
         &(d)->rng, 0, sizeof((uint64_t[]){__VA_ARGS__}) / sizeof(uint64_t) - 1)])
