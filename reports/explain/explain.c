@@ -1,6 +1,7 @@
 /* Find causes: the records of a run as a graph, and the part of it that led to the violation. */
 #include "reports/explain/explain_internal.h"
 #include "sim/base/heap.h"
+#include "sim/host/defer.h"
 #include "sim/plan/messages.h"
 
 #include <stdio.h>
@@ -46,6 +47,11 @@ static void collect(void *context, const struct sim_record *record)
     r->previous = e->last[record->node];
     e->last[record->node] = at;
     if (is_trigger(record)) {
+        const size_t before = e->trigger[record->node];
+        if (e->world && before != EXPLAIN_NONE &&
+            sim_world_deferred_since(*e->world, record->node, e->records[before].record.sequence)) {
+            e->records[before].changes = true;
+        }
         e->trigger[record->node] = at;
         return;
     }

@@ -1,5 +1,6 @@
 /* The effects of nodes that run a real server. */
 #include "sim/plan/product.h"
+#include "sim/host/defer.h"
 
 #include "sim/base/text.h"
 #include "sim/world/world_internal.h"
@@ -28,6 +29,16 @@ void sim_narrate(struct sim_env *env, const char *line)
     env->world->narrating = true;
     sim_log(env, "%s", line);
     env->world->narrating = false;
+}
+
+void sim_defer(struct sim_env *env)
+{
+    env->deferred_at = env->world->trace.count;
+}
+
+bool sim_world_deferred_since(const struct sim_world *world, uint32_t node, uint64_t sequence)
+{
+    return world->nodes[node].deferred_at >= sequence;
 }
 
 bool sim_world_is_narrating(const struct sim_world *world, uint32_t node)

@@ -191,6 +191,7 @@ struct sim_env {
     bool has_stored;           /* Its disk held data when it was wiped. */
     struct sim_load load;
     uint64_t down_ns;        /* When its process last ended; 0: never. */
+    uint64_t deferred_at;    /* The number of records at its last sim_defer(). */
     uint64_t close_delay_ns; /* sim_set_close_delay() */
     uint64_t data_lost_ns;   /* When its disk last lost or corrupted data; 0: never. */
     struct sim_outside_disk outside;

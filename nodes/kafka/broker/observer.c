@@ -2,6 +2,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/kraft/messages.h"
+#include "sim/host/defer.h"
 #include "sim/process.h"
 
 #define TIMEOUT_NS (2 * SIM_S)
@@ -225,6 +226,7 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
 static void apply_later(struct kafka_broker *b, struct sim_env *env, const struct node_in *in)
 {
     b->fetched = kafka_message_copy(env, in->at, node_left(in));
+    sim_defer(env);
     b->observing = false;
     sim_timer_cancel(env, b->timers + KAFKA_TIMER_OBSERVE);
     sim_timer_set(env, b->timers + KAFKA_TIMER_APPLY, kafka_draw_ns(env, KAFKA_SET_APPLY_TIME));
