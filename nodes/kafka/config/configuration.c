@@ -325,7 +325,8 @@ static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim
     uint32_t wiped = 0;
     for (uint32_t node = g->first_node; node < g->first_node + g->node_count; node++) {
         bool hit = false;
-        for (const struct sim_fault *f = plan->faults; f < plan->faults + plan->fault_count; f++) {
+        for (uint32_t i = 0; i < plan->fault_count; i++) {
+            const struct sim_fault *f = &plan->faults[i];
             hit = hit ||
                   (f->kind == SIM_FAULT_WIPE && sim_selection_may_hold(plan, &f->targets, node));
         }
