@@ -1,8 +1,8 @@
 /* Find causes: the records of a run as a graph, and the part of it that led to the violation. */
 #include "reports/explain/explain_internal.h"
 #include "sim/base/heap.h"
-#include "sim/host/defer.h"
 #include "sim/plan/messages.h"
+#include "sim/world/defer.h"
 
 #include <stdio.h>
 #include <stdlib.h>

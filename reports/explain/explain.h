@@ -5,7 +5,7 @@
  * a cone, most of which is irrelevant. Only milestones are kept: changed facts, with the messages
  * that changed them; crashes, faults, settings and failed syncs. A delivery leads back to its
  * sender only if it changed its receiver's facts or disk, or if it was one of several that caused a
- * change together (votes), or if its receiver deferred it (sim/host/defer.h).
+ * change together (votes), or if its receiver deferred it (sim/world/defer.h).
  *
  * This code knows no protocol: it uses the names that the node kind gives to its messages and
  * facts. A node with a cpu queue handles a message some time after its delivery; the record just

@@ -1,6 +1,6 @@
 /* The effects of nodes that run a real server. */
 #include "sim/plan/product.h"
-#include "sim/host/defer.h"
+#include "sim/world/defer.h"
 
 #include "sim/base/text.h"
 #include "sim/world/world_internal.h"

@@ -2,8 +2,8 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/kraft/messages.h"
-#include "sim/host/defer.h"
 #include "sim/process.h"
+#include "sim/world/defer.h"
 
 #define TIMEOUT_NS (2 * SIM_S)
 #define BACKOFF_NS (20 * SIM_MS)

@@ -1,7 +1,7 @@
 /* An explanation follows a message back to its sender only if the message changed its receiver. A
  * node that acts on a message later, from a timer, says so here. This changes no run. */
-#ifndef SIM_HOST_DEFER_H
-#define SIM_HOST_DEFER_H
+#ifndef SIM_WORLD_DEFER_H
+#define SIM_WORLD_DEFER_H
 
 #include "sim/world/world.h"
 
