@@ -6,8 +6,8 @@
 
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
-#include "cli/kafka/runbook.h"
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
+#include "cli/kafka/plan/runbook.h"
 #include "nodes/kafka/common/server.h"
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"

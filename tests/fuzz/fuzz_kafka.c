@@ -1,7 +1,7 @@
 /* Fuzzes the inputs of `fallacy kafka import`. A form feed separates two files. */
 #include <stdlib.h>
 
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/text/decode.h"
 #include "tests/fuzz/require.h"

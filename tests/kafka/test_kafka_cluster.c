@@ -1,7 +1,7 @@
 /* `fallacy kafka`: clusters as Kafka's tools print them, predictions against full runs, and plans.
  */
-#include "cli/kafka/runbook.h"
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
+#include "cli/kafka/plan/runbook.h"
 #include "sim/base/rng.h"
 #include "tests/support/command_line.h"
 #include "tests/support/scenarios.h"

@@ -1,5 +1,5 @@
 /* `fallacy kafka import` on compose files, Strimzi's resources and the output of other tools. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 #include "tests/support/command_line.h"
 
 #define IN " tests/kafka/inputs/"

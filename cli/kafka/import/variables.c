@@ -1,7 +1,7 @@
 /* Environment variables, and the settings that the start-up scripts of the images make of them:
  * Apache's KafkaDockerWrapper, Confluent's kafka.properties.template, Bitnami's libkafka.sh, and
  * wurstmeister's start-kafka.sh and create-topics.sh. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <ctype.h>
 #include <stdlib.h>

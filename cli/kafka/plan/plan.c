@@ -1,5 +1,5 @@
 /* `fallacy kafka plan`: the steps of a runbook as given, and in a better order. */
-#include "cli/kafka/runbook.h"
+#include "cli/kafka/plan/runbook.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

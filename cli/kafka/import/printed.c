@@ -1,6 +1,6 @@
 /* Settings as Kafka prints them: in the log of a starting server (AbstractConfig.logAll), and with
  * `kafka-configs.sh --describe` (ConfigCommand). */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 

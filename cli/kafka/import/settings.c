@@ -1,5 +1,5 @@
 /* The settings of the surveyed servers. The model has one value of a setting for all of them. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* Reads the output of Kafka's tools. A line of `kafka-topics.sh --describe` has fields "Name:
  * value" between tabs; versions differ in the order, in the blank after the colon and in fields
  * that are new. */
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Runs the stage of a runbook, and inspects the brokers after each phase. */
 #include <stdlib.h>
 
-#include "cli/kafka/stage.h"
+#include "cli/kafka/plan/stage.h"
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/observation.h"

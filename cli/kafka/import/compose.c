@@ -1,5 +1,5 @@
 /* Compose files: the services that are Kafka servers, and the topics that other services create. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 

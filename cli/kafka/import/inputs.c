@@ -1,5 +1,5 @@
 /* Detects the format of an input, and has what its readers share. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <ctype.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* Fills the tables of a cluster from a survey, and assumes what no input says. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 #include <strings.h>

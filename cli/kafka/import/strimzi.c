@@ -1,6 +1,6 @@
 /* Strimzi's resources Kafka, KafkaNodePool and KafkaTopic, which may be spread over several files.
  */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 

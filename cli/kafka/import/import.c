@@ -1,6 +1,6 @@
 /* `fallacy kafka import`: a described cluster as a scenario. The loader checks a draft, and the
  * scenario is written from its plan. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <cjson/cJSON.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* `fallacy kafka what-if`: the loss of each broker, of each zone and of each pair of brokers. */
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #include <stdlib.h>
 

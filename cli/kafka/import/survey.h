@@ -14,7 +14,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "cli/kafka/control_plane.h"
+#include "cli/kafka/import/control_plane.h"
 
 #define SURVEY_ALL (-1) /* In place of a server's id: every server. */
 #define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)

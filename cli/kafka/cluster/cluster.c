@@ -1,5 +1,5 @@
 #define _POSIX_C_SOURCE 200809L
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #include <ctype.h>
 #include <stdarg.h>

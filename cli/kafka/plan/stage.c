@@ -1,6 +1,6 @@
 /* Topics with the same durability settings become one topic here, so that a few producers reach
  * all partitions. */
-#include "cli/kafka/stage.h"
+#include "cli/kafka/plan/stage.h"
 
 #include <cjson/cJSON.h>
 #include <stdlib.h>

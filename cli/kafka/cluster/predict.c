@@ -1,5 +1,5 @@
 /* What the controller does when brokers stop and return, by its own election code. */
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #include "nodes/kafka/common/version.h"
 

@@ -1,11 +1,11 @@
 #define _POSIX_C_SOURCE 200809L
-#include "cli/kafka/control_plane.h"
+#include "cli/kafka/import/control_plane.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 #include "reports/base/errors.h"
 
 #define USUAL_RELEASE 309 /* Releases are 100 * major + minor. */

@@ -3,7 +3,7 @@
 #ifndef SCENARIOS_CLUSTER_STAGE_H
 #define SCENARIOS_CLUSTER_STAGE_H
 
-#include "cli/kafka/runbook.h"
+#include "cli/kafka/plan/runbook.h"
 
 #define STAGE_WARM_UP_NS (75 * SIM_S) /* Before the first step. */
 

@@ -1,6 +1,6 @@
 /* The output of `kcat -L`, as text or JSON. It is rewritten as that of `kafka-topics.sh
  * --describe`, whose reader checks the partitions. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,13 @@
-/* Runbooks: a step a line, such as `roll 1 2 3`, `lose zone b`, `destroy 4`. */
+/* Runbooks: a step a line, such as `roll 1 2 3`, `lose zone b`, `destroy 4`.
+ *
+ *     runbook.c    reads a runbook, and searches for a better order of its steps
+ *     stage.c      turns a runbook into a scenario
+ *     rehearse.c   simulates that under load
+ *     plan.c       prints the results */
 #ifndef SCENARIOS_CLUSTER_RUNBOOK_H
 #define SCENARIOS_CLUSTER_RUNBOOK_H
 
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #define RUNBOOK_STEPS_MAX 256
 

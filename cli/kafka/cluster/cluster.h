@@ -1,15 +1,9 @@
 /* `fallacy kafka`: what happens to an operator's own cluster if brokers stop.
  *
  *     describe.c   reads the output of Kafka's tools
- *     survey.h     lists the readers of the other inputs
- *     import.c     writes that as a scenario, with the version and controllers of control_plane.c
  *     cluster.c    the tables below, and how a scenario gives them
  *     predict.c    applies the controller's election code (elect.h) to them, without a run
- *     what_if.c    predicts the loss of each broker, zone and pair
- *     runbook.c    reads a runbook, and searches for a better order of its steps
- *     stage.c      turns a runbook into a scenario
- *     rehearse.c   simulates that under load
- *     plan.c       prints the results */
+ *     what_if.c    predicts the loss of each broker, zone and pair */
 #ifndef SCENARIOS_CLUSTER_CLUSTER_H
 #define SCENARIOS_CLUSTER_CLUSTER_H
 

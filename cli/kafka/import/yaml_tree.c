@@ -1,5 +1,5 @@
 /* YAML, and so JSON, as a cJSON tree. The `valueint` of a node is its line. */
-#include "cli/kafka/survey.h"
+#include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
 #include <yaml.h>

@@ -1,5 +1,5 @@
 #define _POSIX_C_SOURCE 200809L
-#include "cli/kafka/runbook.h"
+#include "cli/kafka/plan/runbook.h"
 
 #include <stdlib.h>
 #include <strings.h>

@@ -2,7 +2,7 @@
 #ifndef SCENARIOS_CLUSTER_CONTROL_PLANE_H
 #define SCENARIOS_CLUSTER_CONTROL_PLANE_H
 
-#include "cli/kafka/cluster.h"
+#include "cli/kafka/cluster/cluster.h"
 #include "nodes/kafka/common/version.h"
 
 struct control_plane {
