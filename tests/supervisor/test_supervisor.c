@@ -1,4 +1,5 @@
 /* The supervisor, with the small programs of guests/. */
+#include <asm/prctl.h>
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <linux/filter.h>
@@ -156,9 +157,14 @@ static void forbid(long call)
     cr_assert_eq(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){4, rules}), 0);
 }
 
+#define PROBES PROBE " race; " PROBE " interruptions; " PROBE " chance"
+
 Test(supervisor, a_run_is_the_same_without_seccomp_notifications)
 {
-    const char *const command = PROBE " race; " PROBE " interruptions; " PROBE " chance; date +%N";
+    /* Where the cpu cannot trap cpuid, the line of that name has a real random number. */
+    const char *const command = syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0
+                                    ? PROBES "; date +%N"
+                                    : PROBES " | grep -v ^cpuid; date +%N";
     char *with = strdup(rig_once(command, 1));
     EXPECT_IN(with, ENDED);
     forbid(SYS_pidfd_getfd);
