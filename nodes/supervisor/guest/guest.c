@@ -3,12 +3,10 @@
 
 #include <errno.h>
 #include <linux/seccomp.h>
-#include <poll.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/ptrace.h>
-#include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -50,10 +48,21 @@ static void load_registers(struct guest *guest)
     guest->changed = false;
 }
 
+/* The kernel refuses to wait for a notification unless this is all zeros. So a signal handler can
+ * end a wait that has not quite begun, which saves a poll() for each call. */
+static struct seccomp_notif inbox;
+
+void guest_end_wait(void)
+{
+    *(volatile __u32 *)&inbox.flags = 1;
+}
+
 static bool receive_notification(struct guest *guest)
 {
-    struct seccomp_notif call = {0};
-    if (ioctl(guest->listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) {
+    const bool received = ioctl(guest->listener, SECCOMP_IOCTL_NOTIF_RECV, &inbox) == 0;
+    const struct seccomp_notif call = inbox;
+    inbox = (struct seccomp_notif){0};
+    if (!received) {
         return false;
     }
     const __u64 *a = call.data.args;
@@ -82,19 +91,16 @@ static void answer_notification(struct guest *guest)
 /* As next_status(), or NOTIFIED. */
 static int next_status_or_call(struct guest *guest)
 {
-    struct pollfd files[2] = {{guest->listener, POLLIN, 0}, {guest_stops_file(), POLLIN, 0}};
-    while (guest->listener >= 0 && !(files[0].revents & POLLHUP)) {
-        const bool ticked = poll(files, 2, -1) < 0;
-        if (files[0].revents & POLLIN && receive_notification(guest)) {
+    const uint64_t ticks = guest_ticks();
+    while (guest->listener >= 0) {
+        if (receive_notification(guest)) {
             return NOTIFIED;
         }
-        struct signalfd_siginfo ignored;
         int status = 0;
-        (void)!read(guest_stops_file(), &ignored, sizeof ignored);
         if (waitpid(guest->id, &status, __WALL | WNOHANG) != 0) {
             return WIFSTOPPED(status) ? status : GONE;
         }
-        if (ticked) {
+        if (guest_ticks() != ticks) {
             return guest_memory_bytes(guest) > 0 ? TICKED : GONE;
         }
     }

@@ -147,7 +147,7 @@ void guest_watch_begin(void);
 void guest_watch_end(void);
 uint64_t guest_ticks(void); /* So far. */
 int guest_core(void);
-int guest_stops_file(void); /* A signalfd that becomes readable when any guest stops or ends. */
+void guest_end_wait(void); /* For signal handlers: guest_wait() looks at its guest again. */
 
 uint64_t guest_cpu_ns(const struct guest *guest);       /* Real, of its process. */
 uint64_t guest_memory_bytes(const struct guest *guest); /* Resident; 0: it has ended. */

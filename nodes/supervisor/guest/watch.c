@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -18,7 +17,6 @@
 static struct {
     unsigned machines;
     timer_t timer;
-    int stops_file;
     cpu_set_t allowed;
     int core;
     uint64_t looked_at;                   /* The tick at which `idle` was read. */
@@ -29,15 +27,20 @@ static volatile sig_atomic_t ticks;
 static void on_tick(int number)
 {
     ticks++;
+    guest_end_wait();
 }
 
-static sigset_t mask_signal(int how, int number)
+static void on_stop(int number)
+{
+    guest_end_wait();
+}
+
+static void mask_signal(int how, int number)
 {
     sigset_t set;
     (void)sigemptyset(&set);
     (void)sigaddset(&set, number);
     (void)sigprocmask(how, &set, NULL);
-    return set;
 }
 
 /* The supervisor and its guests take turns, which is much faster on one core than on two. */
@@ -98,11 +101,11 @@ void guest_watch_open(void)
     bind_to(core < 0 ? 0 : core);
     memset(watch.idle, 0, sizeof watch.idle);
 
-    const sigset_t children = mask_signal(SIG_BLOCK, SIGCHLD);
-    (void)signal(SIGCHLD, SIG_DFL); /* The kernel does not send it if our parent had it ignored. */
-    watch.stops_file = signalfd(-1, &children, SFD_CLOEXEC | SFD_NONBLOCK);
+    const struct sigaction stops = {.sa_handler = on_stop, .sa_flags = SA_RESTART};
+    (void)sigaction(SIGCHLD, &stops, NULL);
+    mask_signal(SIG_UNBLOCK, SIGCHLD);
 
-    (void)mask_signal(SIG_BLOCK, TICK_SIGNAL);
+    mask_signal(SIG_BLOCK, TICK_SIGNAL);
     (void)sigaction(TICK_SIGNAL, &(struct sigaction){.sa_handler = on_tick}, NULL);
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = TICK_SIGNAL};
     (void)timer_create(CLOCK_MONOTONIC, &event, &watch.timer);
@@ -113,8 +116,7 @@ void guest_watch_close(void)
 {
     if (--watch.machines == 0) {
         (void)timer_delete(watch.timer);
-        (void)close(watch.stops_file);
-        (void)mask_signal(SIG_UNBLOCK, SIGCHLD);
+        (void)signal(SIGCHLD, SIG_DFL);
         guest_unshare_traps();
         (void)sched_setaffinity(0, sizeof watch.allowed, &watch.allowed);
     }
@@ -127,12 +129,12 @@ void guest_watch_begin(void)
         look_for_idle_core();
     }
     guest_share_traps();
-    (void)mask_signal(SIG_UNBLOCK, TICK_SIGNAL);
+    mask_signal(SIG_UNBLOCK, TICK_SIGNAL);
 }
 
 void guest_watch_end(void)
 {
-    (void)mask_signal(SIG_BLOCK, TICK_SIGNAL);
+    mask_signal(SIG_BLOCK, TICK_SIGNAL);
 }
 
 uint64_t guest_ticks(void)
@@ -143,11 +145,6 @@ uint64_t guest_ticks(void)
 int guest_core(void)
 {
     return watch.core;
-}
-
-int guest_stops_file(void)
-{
-    return watch.stops_file;
 }
 
 uint64_t guest_cpu_ns(const struct guest *guest)
