@@ -189,6 +189,7 @@ static void broker_restarted(struct kafka_broker *b, struct sim_env *env, uint32
 static void take_records(struct kafka_broker *b, struct sim_env *env, struct node_in *in)
 {
     uint32_t changed = 0;
+    bool topics_changed = false;
     const int64_t known = b->observed;
     struct kafka_metalog_record record;
     while (kafka_metalog_record_take(in, &record)) {
@@ -208,7 +209,7 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
             node_grow(env, &b->changed, &b->changed_capacity, changed, sizeof *b->changed)) {
             b->changed[changed++] = change.number;
         } else if (change.record == KAFKA_RECORD_TOPIC) {
-            kafka_topic_changed(b, env, change.number);
+            topics_changed = true;
         } else if (change.registers && change.number != b->self) {
             broker_restarted(b, env, change.number);
         }
@@ -219,6 +220,11 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
     }
     if (changed > 0) {
         kafka_count_leaders(b, env);
+    }
+    /* Settings come after roles (BrokerMetadataPublisher), so a deposed leader never uses a lower
+     * min.insync.replicas. */
+    for (uint32_t i = 0; topics_changed && i < b->image.topic_count; i++) {
+        kafka_topic_changed(b, env, i);
     }
 }
 

@@ -52,6 +52,7 @@ void kafka_delete_records(struct kafka_broker *b, struct sim_env *env, struct ka
     report_deletions(&slot->replica, env, start);
     kafka_log_raise_start(&slot->replica.log, env, start);
     kafka_confirm_start(b, env, slot);
+    sim_log_moved(env, partition);
     if (node_grow(env, &s->deletions, &s->deletion_capacity, s->deletion_count,
                   sizeof *s->deletions)) {
         s->deletions[s->deletion_count++] = (struct kafka_deletion){due_ns, partition, start};

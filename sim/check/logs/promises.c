@@ -12,6 +12,7 @@ struct ghost { /* What is remembered of a log. */
     uint64_t unclean_epoch;
     uint64_t committed_end;
     uint64_t committed_entry; /* The fingerprint of the last committed entry. */
+    bool is_deleted;          /* A leader has deleted that entry, so followers cannot compare it. */
     uint64_t leadership;      /* The one that was seen last; 0: none. */
     uint64_t leader_commit;   /* Of that one. */
 };
@@ -163,7 +164,9 @@ static void check_leader_complete(struct sim_checker *checker, struct replica *r
     uint64_t end = ghost->committed_end;
     /* A node with old metadata may still lead in an epoch that is over. */
     const bool lacks =
-        v->epoch >= newest && end > v->first && fingerprint(r, end - 1) != ghost->committed_entry;
+        v->epoch >= newest && end > v->first &&
+        (ghost->is_deleted ? v->end < end : fingerprint(r, end - 1) != ghost->committed_entry);
+    ghost->is_deleted |= v->epoch >= newest && end <= v->first;
     const bool waived = v->epoch > newest && v->unclean;
     if (v->epoch > newest) {
         ghost->newest_epoch = v->epoch;
@@ -186,6 +189,7 @@ static void check_leader_complete(struct sim_checker *checker, struct replica *r
     /* An unclean election also voids what earlier leaders still commit. */
     if (v->commit > end && v->commit > v->first && v->epoch >= ghost->unclean_epoch) {
         ghost->committed_end = v->commit;
+        ghost->is_deleted = false;
         ghost->committed_entry = fingerprint(r, v->commit - 1);
     }
 }
