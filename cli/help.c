@@ -49,6 +49,7 @@ const struct command commands[] = {
     {running, "hunt", "SCENARIO [OPTION]...",
      "Searches a system for bugs, and saves each as a regression test.",
      OPTIONS({"for", "DURATION", "how long to search, such as 10min (default: 1min; with --seeds, no limit)"},
+        {"survives", "FAMILY,...", "also draw these fault families, such as crash,kill"},
         {"out", "FOLDER", "where to save the findings (default: findings)"},
         {"findings", "N", "stop at so many findings (default: 64)"},
         {"budget", "N", "events to spend on the test of each finding (default: 40 million); 0 saves "
@@ -59,7 +60,7 @@ const struct command commands[] = {
      LINES("The scenario needs only \"nodes\". Each seed draws the faults, the clients, the sizes and "
             "the settings that the scenario leaves open, within what the node kinds promise to survive.",
         "Each finding is saved as a test for `sweep`, with a shrunk scenario, an explanation and a "
-            "page. Ctrl-C keeps the failing run of each finding.",
+            "page. That takes time in addition to --for. Ctrl-C keeps the failing run of each finding.",
         "The exit code is 1 if there is a finding, and 2 if the system does not work without faults."),
      NULL, command_hunt, true},
     {running, "sweep", "SCENARIO --seeds A..B [OPTION]... | TEST|FOLDER... [OPTION]...",

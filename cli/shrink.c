@@ -16,11 +16,28 @@
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
 
+/* A plan does not know its plug-ins, so they are taken from the original. */
+static bool save_with_plugins(struct shrink *s, const char *text, const cJSON *plugins)
+{
+    cJSON *tree = cJSON_Parse(text);
+    tree_set(tree, "plugins", cJSON_Duplicate(plugins, true));
+    s->out_failed = !tree_save(tree, s->original->file, s->out);
+    cJSON_Delete(tree);
+    if (s->out_failed) {
+        (void)snprintf(s->problem, sizeof s->problem, "the shrunk scenario was not saved");
+    }
+    return !s->out_failed;
+}
+
 bool shrink_save(struct shrink *s, const char *text)
 {
     struct output output;
+    const cJSON *plugins = tree_get(s->original->tree, "plugins");
     if (!s->done && output_is_stream(s->out)) {
         return true;
+    }
+    if (plugins) {
+        return save_with_plugins(s, text, plugins);
     }
     bool good = output_open(&output, s->out, OUTPUT_TEXT);
     if (good) {

@@ -2,6 +2,7 @@
 #include "cli/hunt/draw_internal.h"
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/measures.h"
 
 #define EVENTS_MAX 2000000 /* A run with more has run away. */
 
@@ -150,10 +151,9 @@ static void add_checks(struct draw *d)
     }
     cJSON_ArrayForEach(item, tree_get(d->tree, "expect"))
     {
-        for (uint32_t i = 0; i < d->plan->check_count; i++) {
-            if (sim_check_is_called(d->plan, &d->plan->checks[i], item->string)) {
-                add_check(d, item->string);
-            }
+        struct sim_measure measure;
+        if (!sim_measure_find(d->plan, item->string, &measure)) {
+            add_check(d, item->string);
         }
     }
 }
@@ -226,7 +226,7 @@ static void draw_machines(struct draw *d)
     if (!states(d, "links") && !states(d, "regions")) {
         cJSON *rule = cJSON_CreateObject();
         const uint64_t high_ns = draw_on_log_scale(d, t / 256, t / 16);
-        tree_set(rule, "latency", draw_range(high_ns / DRAW_ONE_OF(d, 1, 2, 2, 10, 10), high_ns));
+        tree_set(rule, "latency", tree_range(high_ns / DRAW_ONE_OF(d, 1, 2, 2, 10, 10), high_ns));
         add_link(d, rule);
     }
     DRAW_EACH_PART(d)
@@ -240,7 +240,7 @@ static void draw_machines(struct draw *d)
         if (draw_percent(d, 50) && !tree_get(tree_get(tree_get(group, "host"), "disk"), "sync")) {
             const uint64_t high_ns = draw_on_log_scale(d, t / 128, t / 8);
             tree_set(tree_object(tree_object(group, "host"), "disk"), "sync",
-                     draw_range(high_ns / 10, high_ns));
+                     tree_range(high_ns / 10, high_ns));
         }
     }
 }
@@ -338,6 +338,9 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     }
     if (!states(&d, "checks")) {
         add_checks(&d);
+    }
+    if (!tree_lists(tree_get(d.tree, "checks"), "all")) {
+        add_check(&d, "crash_free"); /* A crash ends the run, so it is always a finding. */
     }
     return d.tree;
 }

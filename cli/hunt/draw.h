@@ -19,9 +19,10 @@ struct hunt_system {
     bool stays_safe; /* The scenario asks for checks that an unsafe variant might violate. */
 };
 
-/* False after a message. Release the system in either case. */
+/* `survives` names fault families, separated by commas, that every group gets besides its own;
+ * NULL: none. False after a message. Release the system in either case. */
 SIM_NODISCARD bool hunt_system_load(struct hunt_system *system, const char *file,
-                                    const struct option_list *sets);
+                                    const struct option_list *sets, const char *survives);
 void hunt_system_release(struct hunt_system *system);
 
 /* The scenario of a seed, for cJSON_Delete(). A calm one has no drawn faults. */

@@ -104,11 +104,11 @@ static void draw_trigger(struct draw *d, uint32_t group, cJSON *fault)
                                       *roles && draw_percent(d, 40) ? *roles : "leader");
         return;
     }
-    if (kind->generates_load || (kind->stopped && !kind->product)) { /* It makes no such calls. */
+    if (kind->generates_load) { /* It makes no such calls. */
         return;
     }
     const uint64_t call =
-        kind->product
+        kind->stopped /* It runs real programs. */
             ? DRAW_ONE_OF(d, SIM_CALL_SYNC, SIM_CALL_SYNC, SIM_CALL_WRITE, SIM_CALL_WRITE,
                           SIM_CALL_RENAME, SIM_CALL_CREATE, SIM_CALL_CREATE, SIM_CALL_CREATE,
                           SIM_CALL_REMOVE, SIM_CALL_TRUNCATE, SIM_CALL_ACCEPT, SIM_CALL_START)

@@ -39,7 +39,6 @@ struct draw {
 bool draw_percent(struct draw *d, uint32_t share);
 /* Each doubling from `low` to `high` is about equally likely. */
 uint64_t draw_on_log_scale(struct draw *d, uint64_t low, uint64_t high);
-cJSON *draw_range(uint64_t low_ns, uint64_t high_ns);
 /* A selector within a group; the role NULL stands for the whole group. */
 cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role);
 /* A copy of a template, with a value for each placeholder. */

@@ -24,14 +24,6 @@ uint64_t draw_on_log_scale(struct draw *d, uint64_t low, uint64_t high)
     return tree_round(sim_rng_between(&d->rng, low, high > low && high < 2 * low ? high : 2 * low));
 }
 
-cJSON *draw_range(uint64_t low_ns, uint64_t high_ns)
-{
-    char text[96] = "";
-    SIM_APPEND(text, "%s..", units_format(tree_round(low_ns), UNITS_DURATION).text);
-    SIM_APPEND(text, "%s", units_format(high_ns, UNITS_DURATION).text);
-    return cJSON_CreateString(text);
-}
-
 cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role)
 {
     char text[2 * SIM_NAME_MAX] = "";
@@ -99,7 +91,7 @@ static cJSON *value_for(struct draw *d, uint32_t group, const char *word)
     } else if (strcmp(word, "short") == 0) {
         time_ns = draw_on_log_scale(d, t / 1024, t);
     } else if (strcmp(word, "spread") == 0) {
-        return draw_range(0, draw_on_log_scale(d, t / 8, 4 * t));
+        return tree_range(0, draw_on_log_scale(d, t / 8, 4 * t));
     } else if (strcmp(word, "step") == 0) {
         SIM_APPEND(text, "%s", draw_percent(d, 50) ? "-" : "");
         time_ns = draw_on_log_scale(d, t / 8, 64 * t);

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,6 +39,7 @@ static bool read_words(struct hunt *h, int argc, char **argv)
     s->last_seed = SEEDS_LAST;
     const struct option_row options[] = {
         {"for", OPTION_TEXT, &length, NULL},
+        {"survives", OPTION_TEXT, &h->survives, NULL},
         {"out", OPTION_TEXT, &h->out, NULL},
         {"findings", OPTION_U64, &s->causes_max, NULL},
         {"budget", OPTION_U64, &h->budget, NULL},
@@ -115,8 +117,15 @@ static bool found(void *context, const struct hunt_cause *cause)
     struct hunt *h = context;
     const size_t place = (size_t)(cause - h->search.causes);
     struct hunt_finding *f = &h->findings[place];
-    SIM_APPEND(f->name, "%s-%" PRIu64, cause->first.check.text, cause->first.seed);
-    SIM_APPEND(f->test, "%s/%s.json", h->out, f->name);
+    /* An earlier hunt's test keeps its name. */
+    for (unsigned number = 1; number == 1 || access(f->test, F_OK) == 0; number++) {
+        f->name[0] = f->test[0] = '\0';
+        SIM_APPEND(f->name, "%s-%" PRIu64, cause->first.check.text, cause->first.seed);
+        if (number > 1) {
+            SIM_APPEND(f->name, "-%u", number);
+        }
+        SIM_APPEND(f->test, "%s/%s.json", h->out, f->name);
+    }
     if (!h->json) {
         progress_end();
         (void)printf("Seed %" PRIu64 ": %s is %s\n", cause->first.seed, cause->first.check.text,
@@ -139,8 +148,12 @@ static void delegate(int (*command)(int, char **), const char *const *words, con
         argv[argc] = (char *)(uintptr_t)words[argc];
     }
     (void)fflush(NULL);
+    const pid_t parent = getpid();
     const pid_t pid = interrupted() ? -1 : fork();
     if (pid == 0) {
+        if (prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != parent) {
+            _exit(EXIT_FAULT);
+        }
         const int file = open(output, O_WRONLY | O_CREAT | O_TRUNC, 0666);
         if (file < 0 || dup2(file, STDOUT_FILENO) < 0) {
             _exit(EXIT_INPUT);
@@ -206,7 +219,8 @@ static int hunt(struct hunt *h)
     h->search.system = &h->system;
     h->search.found = found;
     h->search.context = h;
-    if (!hunt_system_load(&h->system, h->file, &h->sets) || !hunt_system_works(&h->system)) {
+    if (!hunt_system_load(&h->system, h->file, &h->sets, h->survives) ||
+        !hunt_system_works(&h->system)) {
         return EXIT_INPUT;
     }
     const bool existed = access(h->out, F_OK) == 0;
@@ -217,9 +231,10 @@ static int hunt(struct hunt *h)
         (void)rmdir(h->out); /* It stays if it has findings. */
     }
     if (h->search.tally.seeds == 0 && !interrupted()) {
-        errors_in(h->file, 0, "no seed ran to its end; %s",
-                  h->search.counts[HUNT_REFUSED] ? h->search.firsts[HUNT_REFUSED].detail
-                                                 : "give the hunt more time with --for");
+        const struct hunt_search *s = &h->search;
+        const enum hunt_end end = s->counts[HUNT_REFUSED] ? HUNT_REFUSED : HUNT_CUT_SHORT;
+        errors_in(h->file, 0, "no seed ran to its end; seed %" PRIu64 ": %s", s->firsts[end].seed,
+                  s->firsts[end].detail);
         return EXIT_INPUT;
     }
     if (!h->json) {

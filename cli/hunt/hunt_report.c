@@ -43,7 +43,9 @@ static void add_exercised(cJSON *object, const struct hunt *h)
                                            cJSON_CreateString(sim_check_name(plan, g, c).text));
             }
         }
-        const char *const *names = sim_plan_group_kind(plan, g)->message_names;
+        const struct sim_node_kind *kind = sim_plan_group_kind(plan, g);
+        /* The messages of real programs are only bytes to us. */
+        const char *const *names = kind->stopped ? NULL : kind->message_names;
         for (uint32_t m = 0; names && m < SIM_MESSAGE_SHARED && names[m]; m++) {
             if (!tally->sent[g][m]) {
                 (void)cJSON_AddItemToArray(never_sent, cJSON_CreateString(names[m]));

@@ -20,6 +20,7 @@ struct hunt_finding {
 struct hunt {
     const char *file;
     const char *out;
+    const char *survives;
     struct option_list sets;
     uint64_t budget;
     bool json;

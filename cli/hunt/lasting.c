@@ -25,6 +25,8 @@ struct sample {
     uint64_t hits;
     uint64_t cost;
     uint64_t failing_seed;
+    uint64_t events;                       /* Of the last run. */
+    bool varies;                           /* Not all runs had the same number of events. */
     uint64_t tested;                       /* Runs that tested the check, */
     uint64_t faults[SIM_FAULT_KIND_COUNT]; /* and that had each kind of fault. */
 };
@@ -60,6 +62,8 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         sample->faults[kind] += metrics.faults_of_kind[kind] > 0;
     }
+    sample->varies |= sample->runs > 0 && sample->events != sim_world_events(world);
+    sample->events = sim_world_events(world);
     sample->tested += tested;
     sample->hits += hit;
     sample->failing_seed = hit ? sim_world_seed(world) : sample->failing_seed;
@@ -320,6 +324,19 @@ static cJSON *narrow(const struct lasting *lasting, const cJSON *start)
     return tree;
 }
 
+/* A failure that needs an exact latency does not last, so each becomes a range around it. */
+static cJSON *loosen(cJSON *tree)
+{
+    const cJSON *links = tree_get(tree_get(tree, "topology"), "links");
+    for (cJSON *rule = links ? links->child : NULL; rule; rule = rule->next) {
+        const uint64_t ns = tree_time(rule, "latency", 0);
+        if (ns > 0) {
+            tree_set(rule, "latency", tree_range(ns - ns / 5, tree_round(ns + ns / 4)));
+        }
+    }
+    return tree;
+}
+
 /* The seeds that miss the bug with a probability below 1 in 1,000. The share is taken two standard
  * errors too low, and a third lower again, because later versions run differently. */
 static uint64_t seeds_needed(const struct sample *sample)
@@ -353,8 +370,8 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
     l->test = test;
     l->runs = sample->runs;
     l->hits = sample->hits;
-    l->reliable = needed <= seeds_max;
-    l->seeds = l->reliable ? needed : sample->runs ? seeds_max : 1;
+    l->reliable = needed <= seeds_max && sample->varies;
+    l->seeds = needed <= seeds_max ? needed : sample->runs ? seeds_max : 1;
     SIM_APPEND(text, "Regression test of %s", l->check);
     tree_set(test, "title", cJSON_CreateString(text));
     text[0] = '\0';
@@ -394,7 +411,7 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
         sim_rng_derive(&c.rng, 1, "lasting");
         const uint64_t each = budget / 4 / (uint64_t)cJSON_GetArraySize(starts);
         for (const cJSON *start = starts->child; start; start = start->next) {
-            (void)try_tree(&c, narrow(lasting, start), false, each);
+            (void)try_tree(&c, loosen(narrow(lasting, start)), false, each);
         }
         improve(&c, budget * 3 / 4);
         measure(&c, c.best, HITS_FINAL, budget / 4, &final);

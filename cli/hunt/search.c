@@ -26,7 +26,8 @@ static_assert(sizeof(struct hunt_outcome) <= PIPE_BUF, "workers share a pipe");
 /* Memory shared by all processes. */
 struct board {
     atomic_uint_least64_t taken;
-    atomic_uint_least64_t at[JOBS_MAX]; /* The seed of each worker. */
+    atomic_uint_least64_t at[JOBS_MAX];       /* The seed of each worker, */
+    atomic_uint_least64_t since_ns[JOBS_MAX]; /* and when it began. */
     struct hunt_tally tally;
 };
 
@@ -58,7 +59,7 @@ static void count_run(const struct sim_world *world, struct hunt_tally *tally,
         asked |= sim_plan_group_kind(plan, g)->generates_load;
     }
     o->answered = metrics.operations_ok > 0 || !asked;
-    tally->answered += metrics.operations_ok > 0;
+    o->succeeded = metrics.operations_ok > 0;
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         tally->faults[kind] += metrics.faults_of_kind[kind] > 0;
     }
@@ -179,12 +180,14 @@ static _Noreturn void work(const struct hunt_search *s, struct board *board, uin
     runner.hunted = "all";
     for (uint64_t i; (i = board->taken++) <= s->last_seed - s->first_seed;) {
         board->at[job] = s->first_seed + i;
+        board->since_ns[job] = runner_wall_ns();
         struct hunt_outcome o =
             run_seed(s->system, &runner, &board->tally, s->first_seed + i, false);
         const uint64_t used_ns = cpu_ns() - counted_ns;
         counted_ns += used_ns;
         o.cpu_ns = atomic_fetch_add(&board->tally.cpu_ns, used_ns) + used_ns;
         board->tally.seeds += o.end != HUNT_REFUSED;
+        board->tally.answered += o.succeeded;
         if (o.end != HUNT_PASSED && write(out, &o, sizeof o) != (ssize_t)sizeof o) {
             break;
         }
@@ -269,6 +272,19 @@ static uint32_t tend(struct hunt_search *s, struct board *board, pid_t *workers,
     return left;
 }
 
+/* A seed that has taken most of the time may be in an endless loop. */
+static void name_unfinished(struct hunt_search *s, const struct board *board, uint32_t job,
+                            uint64_t begin_ns)
+{
+    const uint64_t now_ns = runner_wall_ns();
+    const uint64_t took_ns = now_ns - board->since_ns[job];
+    if (now_ns - begin_ns >= s->for_ns && took_ns > s->for_ns / 2) {
+        struct hunt_outcome o = {.end = HUNT_CUT_SHORT, .seed = board->at[job]};
+        SIM_APPEND(o.detail, "it was still running when the time was up; try a longer --for");
+        (void)arrived(s, &o);
+    }
+}
+
 static bool supervise(struct hunt_search *s, struct board *board, const int ends[2])
 {
     pid_t workers[JOBS_MAX] = {0};
@@ -293,6 +309,7 @@ static bool supervise(struct hunt_search *s, struct board *board, const int ends
             (void)kill(workers[job], SIGKILL);
             while (waitpid(workers[job], NULL, 0) < 0 && errno == EINTR) {
             }
+            name_unfinished(s, board, job, begin_ns);
         }
     }
     progress_end();

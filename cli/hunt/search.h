@@ -23,7 +23,8 @@ struct hunt_outcome {
     uint32_t end; /* enum hunt_end */
     uint64_t seed;
     uint64_t cpu_ns; /* Of all workers together, until the end of this run. */
-    bool answered;   /* The system has served an operation, or it has no clients. */
+    bool succeeded;  /* The system has served an operation. */
+    bool answered;   /* It has, or it has no clients. */
     bool crashed;    /* The check is crash_free, or starts_again. */
     uint32_t verdict;
     uint32_t reason_at; /* See struct sim_check_state. */

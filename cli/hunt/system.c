@@ -8,6 +8,7 @@
 #include "reports/base/errors.h"
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/measures.h"
 
 static const char families[] =
 #include "cli/hunt/families.def"
@@ -144,6 +145,53 @@ static bool load_declaration(struct hunt_system *system, uint32_t group)
                                 kind->name, wrong);
 }
 
+static bool add_families(struct hunt_system *system, uint32_t group, const char *names)
+{
+    while (names) {
+        char name[64] = "";
+        SIM_APPEND(name, "%.*s", (int)strcspn(names, ","), names);
+        if (!tree_get(system->families, name)) {
+            char known[400] = "";
+            for (const cJSON *family = system->families->child; family; family = family->next) {
+                SIM_APPEND(known, "%s%s", known[0] ? ", " : "", family->string);
+            }
+            return errors_add("--survives: there is no fault family '%s'; there are %s", name,
+                              known);
+        }
+        (void)cJSON_AddItemToArray(tree_array(system->declared[group], "survives"),
+                                   cJSON_CreateString(name));
+        names = strchr(names, ',') ? strchr(names, ',') + 1 : NULL;
+    }
+    return true;
+}
+
+/* A scenario with a title and a duration was written for `run`. Its limits hold only under its own
+ * faults, and its faults name a single node without a number. */
+static void adapt_whole_scenario(struct hunt_system *system)
+{
+    cJSON *expect = tree_get(system->tree, "expect");
+    char names[400] = "";
+    struct sim_measure measure;
+    for (cJSON *item = expect ? expect->child : NULL, *next; item; item = next) {
+        next = item->next;
+        if (sim_measure_find(&system->stated.plan, item->string, &measure)) {
+            SIM_APPEND(names, "%s%s", names[0] ? ", " : "", item->string);
+            cJSON_Delete(cJSON_DetachItemViaPointer(expect, item));
+        }
+    }
+    if (names[0]) {
+        errors_note("these limits are not checked, because a hunt adds faults: %s", names);
+    }
+    cJSON *nodes = tree_get(system->tree, "nodes");
+    for (cJSON *group = nodes->child; group && system->stated.plan.group_count > 1;
+         group = group->next) {
+        if (!tree_get(group, "count") &&
+            (tree_get(system->tree, "faults") || tree_get(system->tree, "topology"))) {
+            tree_set(group, "count", cJSON_CreateNumber(1));
+        }
+    }
+}
+
 /* Has any group this setting, or a .properties file? */
 static bool is_mentioned(const struct hunt_system *system, const char *name)
 {
@@ -220,7 +268,8 @@ static uint32_t asked_group(const struct sim_plan *plan)
     return asked;
 }
 
-bool hunt_system_load(struct hunt_system *system, const char *file, const struct option_list *sets)
+bool hunt_system_load(struct hunt_system *system, const char *file, const struct option_list *sets,
+                      const char *survives)
 {
     *system = (struct hunt_system){.families = cJSON_Parse(families)};
     if (!load_stated(system, file, sets)) {
@@ -233,8 +282,11 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
     if (tree_get(system->tree, "systems")) {
         return errors_add("%s: a hunt takes one system; remove \"systems\"", file);
     }
+    if (tree_get(system->tree, "duration") && tree_get(system->tree, "title")) {
+        adapt_whole_scenario(system);
+    }
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        if (!load_declaration(system, g)) {
+        if (!load_declaration(system, g) || !add_families(system, g, survives)) {
             return false;
         }
         system->fixed[g] = fixed_settings(system, g);

@@ -102,6 +102,16 @@ uint64_t tree_round(uint64_t time_ns)
     return time_ns / unit * unit;
 }
 
+cJSON *tree_range(uint64_t low_ns, uint64_t high_ns)
+{
+    char text[96] = "";
+    if (low_ns < high_ns) {
+        SIM_APPEND(text, "%s..", units_format(tree_round(low_ns), UNITS_DURATION).text);
+    }
+    SIM_APPEND(text, "%s", units_format(high_ns, UNITS_DURATION).text);
+    return cJSON_CreateString(text);
+}
+
 bool tree_load(struct scenario *scenario, const cJSON *tree, const char *file)
 {
     char *text = cJSON_PrintUnformatted(tree);
@@ -141,7 +151,7 @@ static void redirect(cJSON *value, const char *folder, const char *way)
     SIM_APPEND(path, "%s%.*s", folder, (int)strcspn(text, " "), text);
     if (stat(path, &unused) == 0) {
         path[0] = '\0';
-        SIM_APPEND(path, "%s%s", way, text);
+        SIM_APPEND(path, "%s%s", way, way[0] && strncmp(text, "./", 2) == 0 ? text + 2 : text);
         (void)cJSON_SetValuestring(value, path);
     }
 }

@@ -29,6 +29,8 @@ void tree_merge(cJSON *object, const cJSON *other);
 cJSON *tree_pick(struct sim_rng *rng, const cJSON *array);
 /* The time with two significant digits, rounded down. */
 uint64_t tree_round(uint64_t time_ns);
+/* Such as "1ms..5ms", or one time if both are equal. */
+cJSON *tree_range(uint64_t low_ns, uint64_t high_ns);
 
 /* Load the tree as if it were in `file`. Release the scenario in either case. */
 SIM_NODISCARD bool tree_load(struct scenario *scenario, const cJSON *tree, const char *file);

@@ -66,6 +66,18 @@ static bool parse(const char *text, uint64_t *index, uint64_t *count)
                       text);
 }
 
+bool shard_part(const char *text, uint64_t total, uint64_t *begin, uint64_t *end)
+{
+    uint64_t index = 0;
+    uint64_t count = 0;
+    if (!parse(text, &index, &count)) {
+        return false;
+    }
+    *begin = sim_muldiv64(total, index, count);
+    *end = sim_muldiv64(total, index + 1, count);
+    return true;
+}
+
 bool shard_choose(const char *text, uint64_t *first_seed, uint64_t *last_seed)
 {
     uint64_t index = 0;

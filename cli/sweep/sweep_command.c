@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cli/common/cores.h"
@@ -62,6 +63,10 @@ static bool read_words(struct sweep_words *words, struct sweep_request *request,
     }
     if (words->files[1]) {
         return errors_add("--seeds takes one scenario; '%s' is one too many", words->files[1]);
+    }
+    struct stat status;
+    if (stat(words->files[0], &status) == 0 && S_ISDIR(status.st_mode)) {
+        return errors_add("%s is a folder; leave out --seeds to run its tests", words->files[0]);
     }
     if (!options_seeds(words->seeds, &words->first_seed, &words->last_seed)) {
         return false;

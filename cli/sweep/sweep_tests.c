@@ -50,6 +50,9 @@ static bool add_files(cJSON *files, const char *path)
 static bool load_test(struct scenario *scenario, const char *file, const struct option_list *sets)
 {
     if (!options_load(scenario, file, sets)) {
+        if (cJSON_IsObject(scenario->tree) && !cJSON_HasObjectItem(scenario->tree, "seeds")) {
+            errors_note("%s has no \"seeds\", so it is not a regression test", file);
+        }
         return false;
     }
     return scenario->seeds > 0 ||
@@ -106,11 +109,11 @@ static bool run_test(struct suite *suite, const struct scenario *scenario)
     return ran;
 }
 
-/* Load each test from `first` to `last`, and with `run` also run it. */
-static bool visit(struct suite *suite, uint64_t first, uint64_t last, bool run)
+/* Load each test from `begin` up to `end`, and with `run` also run it. */
+static bool visit(struct suite *suite, uint64_t begin, uint64_t end, bool run)
 {
     bool good = true;
-    for (uint64_t i = first; i <= last && good && !interrupted(); i++) {
+    for (uint64_t i = begin; i < end && good && !interrupted(); i++) {
         struct scenario scenario;
         good = load_test(&scenario, cJSON_GetArrayItem(suite->files, (int)i)->valuestring,
                          suite->tests->sets) &&
@@ -144,10 +147,10 @@ static int run_suite(struct suite *suite)
             return EXIT_INPUT;
         }
     }
-    uint64_t first = 0;
-    uint64_t last = (uint64_t)cJSON_GetArraySize(suite->files) - 1;
-    if (!visit(suite, first, last, false) ||
-        (tests->shard && !shard_choose(tests->shard, &first, &last))) {
+    uint64_t begin = 0;
+    uint64_t end = (uint64_t)cJSON_GetArraySize(suite->files);
+    if (!visit(suite, begin, end, false) ||
+        (tests->shard && !shard_part(tests->shard, end, &begin, &end))) {
         return EXIT_INPUT;
     }
     if (tests->junit) {
@@ -158,7 +161,7 @@ static int run_suite(struct suite *suite)
         suite->junit = output.stream;
         (void)fputs(SWEEP_JUNIT_BEGIN, suite->junit);
     }
-    const bool ran = visit(suite, first, last, true);
+    const bool ran = visit(suite, begin, end, true);
     if (tests->junit) {
         (void)fputs(SWEEP_JUNIT_END, suite->junit);
         if (!(ran && !interrupted() ? output_finish(&output) : output_finish_partial(&output))) {

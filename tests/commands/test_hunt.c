@@ -32,6 +32,8 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
     EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--junit $D/r.xml", "2 of 2 tests passed");
     shell("test $(grep -c '<testsuite ' $D/r.xml) = 2 && ! grep -q '<failure' $D/r.xml");
     EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--shard 1/2", "1 of 1 test passed");
+    EXPECT_EXIT(0, "sweep $D/out --shard 0/2", "0 of 0 tests passed");
+    EXPECT_EXIT(2, "sweep $D/out --seeds 1..2", "is a folder");
     EXPECT_EXIT(1,
                 "sweep $D/out --set 'clients=[]' --set 'faults=[]' --set duration=1ms "
                 "--set settle=0s",
@@ -103,6 +105,36 @@ Test(hunt, keeps_what_the_scenario_states)
     EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 0");
     shell("for word in '\"3s\"' '\"count\": 7' '\"lease\"' '\"no_op\": true' 33/s; do "
           "grep -qF \"$word\" $D/out/*.json || exit 1; done");
+}
+
+Test(hunt, draws_the_faults_that_it_is_told_to)
+{
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"count\": 1, \"config\": {\"command\": "
+                 "\"/usr/bin/python3 -S nodes/process/example/store.py\"}}], \"duration\": \"3s\", "
+                 "\"checks\": [\"linearizable\"], \"clients\": [{\"think\": \"50ms\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..5", "0 findings");
+    EXPECT_EXIT(1, "hunt $D/s.json --trust " QUICK "--survives kill,crash --findings 1 --budget 0",
+                "linearizable violated");
+    shell("grep -q crash_free $D/out/*.json");
+    EXPECT_EXIT(2, "hunt $D/s.json --trust --survives crash,fire", "no fault family 'fire'");
+}
+
+Test(hunt, checks_limits_unless_they_were_written_for_other_faults)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"raft\"}], \"expect\": {\"write_outage_max\": \"<= 1s\"}}");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..30 --budget 0", "write_outage_max violated");
+    EXPECT_EXIT(0, "hunt raft/leader_isolated_then_healed " QUICK "--seeds 1..30",
+                "limits are not checked", "0 findings");
+}
+
+Test(hunt, keeps_the_tests_of_earlier_hunts)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 0");
+    shell("for test in $D/out/*.json; do echo edited >$test; done");
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 0", "-2.json");
+    shell("test $(grep -l edited $D/out/* | wc -l) = 1");
 }
 
 Test(hunt, shards_divide_the_seeds)

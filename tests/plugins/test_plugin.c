@@ -57,6 +57,7 @@ Test(plugin, a_hunt_leads_to_a_regression_test)
     EXPECT_EXIT(1, "hunt $D/s.json --trust --jobs 1 --findings 1 --budget 400000 --out $D/found",
                 "linearizable violated");
     EXPECT_EXIT(1, "sweep $D/found --trust --jobs 1 --set seed=500", "failed ");
+    EXPECT_EXIT(0, "run $D/found/shrunk/*.json --trust", "violated");
     shell("sed -i '/The bug/d' $D/store.c && "
           "cc -shared -fPIC $D/store.c -o $D/store.so $(" PKG_CONFIG "fallacy)");
     EXPECT_EXIT(0, "sweep $D/found --trust --jobs 1", "1 of 1 test passed");
