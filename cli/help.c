@@ -245,10 +245,17 @@ const struct command commands[] = {
         {"out", "CLUSTER.json", "the scenario to write"},
         {"rate", "N", "for plan: records per second, spread evenly over all partitions (default: "
             "1000)"},
+        {"log-dirs", "FILE", "for plan: the output of `kafka-log-dirs.sh --describe`, with the "
+            "sizes of the partitions that move"},
+        {"partition-size", "SIZE", "for plan: the size of any other partition (default: the "
+            "largest of --log-dirs, or 1GB)"},
+        {"record-size", "SIZE", "for plan: the size of the new records that compete with a move "
+            "(default: 1kB)"},
+        {"bandwidth", "RATE", "for plan: what a broker can send, and receive (default: 125MB/s)"},
         {"all", NULL, "list every affected partition and every harmful pair"},
         {"json", NULL, "for what-if and plan: print the results as JSON"},
-        {"fail-on", "LIST", "for what-if and plan: exit with 1 on any of loss, outage and "
-            "assumption, such as loss,outage"},
+        {"fail-on", "LIST", "for what-if and plan: exit with 1 on any of loss, outage, "
+            "assumption and unfinished, such as loss,outage"},
         {"set", "PATH=VALUE", "change the scenario or a broker setting, such as "
             "min.insync.replicas=3; repeatable"}),
      LINES("The import detects the format of a FILE: a compose file, KAFKA_* variables, Strimzi's "
@@ -260,6 +267,11 @@ const struct command commands[] = {
             "stop (controlled shutdown), lose (power cut), destroy (power cut that also erases "
             "the disk), return (start again) and replace (start a destroyed broker with an empty "
             "disk).",
+        "Five steps change the cluster: `add 4 zone a` starts a new broker; `drain 3` moves all "
+            "replicas off a broker; `reassign FILE` applies the JSON of "
+            "kafka-reassign-partitions.sh; `set KEY=VALUE` changes a setting of the brokers, or "
+            "with `topic NAME` of a topic; `upgrade 4.1` restarts all servers with that version. "
+            "drain and reassign can end in `throttle 50MB/s`.",
         "In the output, `no writes` counts partitions that have a leader but refuse acks=all. The "
             "outage is the longest time that a record waited; it adds up over the steps while a "
             "partition stays down."),

@@ -124,6 +124,7 @@ if not get_option('core_only')
     'kafka/kafka_ledger': [cli_dep],
     'kafka/kafka_logs': [cli_dep],
     'kafka/kafka_questions': [cli_dep],
+    'kafka/kafka_runbooks': [cli_dep],
     'kafka/kafka_traces': [nodes_dep, cjson_dep],
     'kafka/kafka_zookeeper': [cli_dep],
     'kafka/zookeeper': [cli_dep],

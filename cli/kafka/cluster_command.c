@@ -7,7 +7,7 @@
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
 #include "cli/kafka/import/survey.h"
-#include "cli/kafka/plan/runbook.h"
+#include "cli/kafka/plan/change.h"
 #include "nodes/kafka/common/server.h"
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"
@@ -15,6 +15,7 @@
 #include "reports/output/output.h"
 #include "reports/story/result_json.h"
 #include "scenarios/src/text/decode.h"
+#include "scenarios/src/values/units.h"
 #include "sim/base/text.h"
 
 #define TEXT_MAX ((size_t)256 << 20)
@@ -58,7 +59,8 @@ static bool complain(const struct cluster *c, const char *file)
 
 /* ---- import -------------------------------------------------------------------------------- */
 
-/* For a file that a compose file names. Anything but a regular file might never end. */
+/* For a file that a compose file or a runbook names. Anything but a regular file might never end.
+ */
 static char *read_if_there(const char *file)
 {
     struct stat status;
@@ -179,17 +181,21 @@ static bool print_json(const struct cluster *c, struct cluster_findings *finding
     for (const char *line; (line = survey_line(&rest));) {
         cJSON_AddItemToArray(list, cJSON_CreateString(line));
     }
+    rest = findings->assumptions;
+    for (const char *line; (line = survey_line(&rest));) {
+        cJSON_AddItemToArray(list, cJSON_CreateString(line));
+    }
     free(copy);
     findings->json = NULL;
     return result_json_print(json);
 }
 
-enum gate { GATE_LOSS, GATE_OUTAGE, GATE_ASSUMPTION, GATES };
+enum gate { GATE_LOSS, GATE_OUTAGE, GATE_ASSUMPTION, GATE_UNFINISHED, GATES };
 
 /* The value of --fail-on, which may be NULL. */
 static bool read_gates(const char *text, bool gates[GATES])
 {
-    static const char *const names[GATES] = {"loss", "outage", "assumption"};
+    static const char *const names[GATES] = {"loss", "outage", "assumption", "unfinished"};
     for (const char *at = text; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
         const size_t length = strcspn(at, ",");
         size_t i = 0;
@@ -197,9 +203,9 @@ static bool read_gates(const char *text, bool gates[GATES])
             i++;
         }
         if (i == GATES) {
-            return errors_add(
-                "--fail-on %s: expected loss, outage or assumption, or several between commas",
-                text);
+            return errors_add("--fail-on %s: expected loss, outage, assumption or unfinished, or "
+                              "several between commas",
+                              text);
         }
         gates[i] = true;
     }
@@ -211,7 +217,8 @@ static int apply_gates(const struct cluster *c, const struct cluster_findings *f
 {
     const char *reason = gates[GATE_LOSS] && findings->loss       ? "acknowledged records are lost"
                          : gates[GATE_OUTAGE] && findings->outage ? "there is an outage"
-                         : gates[GATE_ASSUMPTION] && assumptions_of(c)
+                         : gates[GATE_UNFINISHED] && findings->unfinished ? "a move does not finish"
+                         : gates[GATE_ASSUMPTION] && (assumptions_of(c) || *findings->assumptions)
                              ? "the results rest on assumptions"
                              : NULL;
     if (reason) {
@@ -300,18 +307,74 @@ static bool load_changed(struct cluster *c, struct scenario *scenario, const cha
     return good;
 }
 
-static bool plan(struct cluster *c, const char *file, uint64_t rate, bool all,
+#define PLAN_OPTION_COUNT 5
+
+struct plan_options { /* The texts may be NULL. */
+    uint64_t rate;
+    const char *log_dirs, *partition_size, *record_size, *bandwidth;
+};
+
+/* Leaves `value` alone if `text` is NULL. */
+static bool read_quantity(const char *option, const char *text, enum units_class unit,
+                          const char *greatest, uint64_t *value)
+{
+    char problem[UNITS_PROBLEM_MAX];
+    uint64_t limit;
+    (void)units_parse(greatest, unit, &limit, problem);
+    return !text || (!units_parse(text, unit, value, problem) && *value > 0 && *value <= limit) ||
+           errors_add("--%s %s: expected a number with a unit, above 0 and up to %s", option, text,
+                      greatest);
+}
+
+/* A partition that the listing lacks is taken for as large as the largest, unless an option says
+ * otherwise. */
+static bool read_sizes(const struct cluster *c, const char *file, int64_t *sizes,
+                       struct runbook_load *load)
+{
+    char *text = read_text(file);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        sizes[i] = -1;
+    }
+    const bool good = text && listing_read_sizes(c, file, text, sizes);
+    int64_t largest = 0;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        largest = sizes[i] > largest ? sizes[i] : largest;
+    }
+    load->sizes = sizes;
+    load->usual_bytes = load->knows_usual_bytes ? load->usual_bytes : (uint64_t)largest;
+    free(text);
+    return good;
+}
+
+static bool plan(struct cluster *c, const char *file, const struct plan_options *given, bool all,
                  struct cluster_findings *findings)
 {
-    struct runbook runbook;
-    if (rate < 1 || rate > 1000000000) {
+    struct runbook_load load = {.rate = given->rate,
+                                .record_bytes = 1000,
+                                .bandwidth = 125000000,
+                                .usual_bytes = 1000000000,
+                                .knows_record_bytes = given->record_size,
+                                .knows_bandwidth = given->bandwidth,
+                                .knows_usual_bytes = given->partition_size};
+    if (load.rate < 1 || load.rate > 1000000000) {
         return errors_add("--rate: expected 1 to 1000000000 records a second");
     }
-    char *text = read_text(file);
+    struct runbook runbook = {0};
+    const struct runbook_files files = {catalogue_file(file), read_if_there};
+    int64_t *sizes = cluster_alloc(c->partition_count, sizeof *sizes);
+    char *text = NULL;
     const bool good =
-        text &&
-        ((runbook_read(&runbook, c, text) && runbook_plan(&runbook, c, rate, all, findings)) ||
+        read_quantity("record-size", given->record_size, UNITS_SIZE, "1GB", &load.record_bytes) &&
+        read_quantity("bandwidth", given->bandwidth, UNITS_RATE, "1TB/s", &load.bandwidth) &&
+        read_quantity("partition-size", given->partition_size, UNITS_SIZE, "32TiB",
+                      &load.usual_bytes) &&
+        (!given->log_dirs || read_sizes(c, given->log_dirs, sizes, &load)) &&
+        (text = read_text(file)) &&
+        ((runbook_read(&runbook, c, text, &files) &&
+          runbook_plan(&runbook, c, &load, all, findings)) ||
          complain(c, file));
+    runbook_release(&runbook);
+    free(sizes);
     free(text);
     return good;
 }
@@ -320,14 +383,22 @@ static int examine(int argc, char **argv, bool plans)
 {
     const char *words[3];
     struct option_list sets = {0};
-    uint64_t rate = 1000;
+    struct plan_options given = {.rate = 1000};
     const char *fail_on = NULL;
     bool all = false, json = false, gates[GATES] = {false};
     const struct option_row options[] = {
-        {"rate", OPTION_U64, &rate, NULL},        {"all", OPTION_FLAG, &all, NULL},
-        {"set", OPTION_LIST, &sets, NULL},        {"json", OPTION_FLAG, &json, NULL},
-        {"fail-on", OPTION_TEXT, &fail_on, NULL}, {NULL, OPTION_FLAG, NULL, NULL}};
-    if (!options_read(plans ? options : options + 1, argc, argv, words, 2 + plans, 2 + plans)) {
+        {"rate", OPTION_U64, &given.rate, NULL},
+        {"log-dirs", OPTION_TEXT, &given.log_dirs, NULL},
+        {"partition-size", OPTION_TEXT, &given.partition_size, NULL},
+        {"record-size", OPTION_TEXT, &given.record_size, NULL},
+        {"bandwidth", OPTION_TEXT, &given.bandwidth, NULL},
+        {"all", OPTION_FLAG, &all, NULL},
+        {"set", OPTION_LIST, &sets, NULL},
+        {"json", OPTION_FLAG, &json, NULL},
+        {"fail-on", OPTION_TEXT, &fail_on, NULL},
+        {NULL, OPTION_FLAG, NULL, NULL}};
+    if (!options_read(plans ? options : options + PLAN_OPTION_COUNT, argc, argv, words, 2 + plans,
+                      2 + plans)) {
         return EXIT_INPUT;
     }
     struct scenario scenario = {0};
@@ -338,13 +409,15 @@ static int examine(int argc, char **argv, bool plans)
         print_summary(&c);
     }
     if (good && plans) {
-        good = plan(&c, words[2], rate, all, &findings);
+        good = plan(&c, words[2], &given, all, &findings);
     } else if (good) {
         cluster_what_if(&c, all, &findings);
     }
     if (good && json) {
         good = print_json(&c, &findings);
     } else if (good) {
+        cluster_print_assumptions("\nThe figures of the moves rest on these assumptions:",
+                                  *findings.assumptions ? findings.assumptions : NULL);
         print_reservations(&c);
     }
     const int code = good ? apply_gates(&c, &findings, gates) : EXIT_INPUT;

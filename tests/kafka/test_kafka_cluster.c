@@ -99,7 +99,8 @@ Test(kafka_cluster, never_merges_racks)
 {
     cr_expect(cluster_read_racks(&cluster, "1 a/b\n2 a_b\n3 a+b\n4 rack\n"));
     cr_expect_eq(cluster_zone(&cluster, "a/b"), 1);
-    cr_expect(runbook_read(&runbook, &cluster, "lose zone rack") && runbook.steps[0].brokers == 8);
+    cr_expect(runbook_read(&runbook, &cluster, "lose zone rack", NULL) &&
+              runbook.steps[0].brokers == 8);
     cr_expect(!cluster_read_racks(&cluster, "5 DC 1\n"));
 }
 
@@ -168,7 +169,7 @@ Test(kafka_cluster, predicts_each_partition_as_a_full_run_leaves_it)
         (void)snprintf(steps, sizeof steps, "lose %u %u\ndestroy %u\nreplace %u\nreturn all",
                        draw % 6, draw / 6 % 6, draw / 36 % 6, draw / 36 % 6);
         struct cluster predicted = cluster_fork(&cluster);
-        cr_assert(runbook_read(&runbook, &cluster, steps), "%s", cluster.problem);
+        cr_assert(runbook_read(&runbook, &cluster, steps, NULL), "%s", cluster.problem);
         cr_assert(runbook_rehearse(&runbook, &cluster,
                                    &(struct runbook_rehearsal){3, compare_step, &predicted}),
                   "%s", cluster.problem);
@@ -192,7 +193,7 @@ Test(kafka_cluster, finds_a_harmless_order_only_if_there_is_one)
     };
     import(HEADER(1) PARTITION(0, HEALTHY), "kraft-4.x");
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        cr_assert(runbook_read(&runbook, &cluster, cases[i].steps));
+        cr_assert(runbook_read(&runbook, &cluster, cases[i].steps, NULL));
         cr_expect_gt(runbook_harm(&runbook, &cluster), 0);
         cr_expect(runbook_reorder(&runbook, &cluster));
         cr_expect_eq(runbook_harm(&runbook, &cluster) == 0, cases[i].avoidable, "%s",
@@ -204,7 +205,8 @@ Test(kafka_cluster, finds_a_harmless_order_only_if_there_is_one)
 Test(kafka_cluster, sees_new_harm_although_a_worse_one_was_there_before)
 {
     import(HEADER(2) PARTITION(0, HEALTHY) PARTITION(1, "none Replicas: 4 Isr: 4\n"), "kraft-4.x");
-    cr_assert(runbook_read(&runbook, &cluster, "return 4\nstop 1\nstop 2\nreturn 1\nreturn 2"));
+    cr_assert(
+        runbook_read(&runbook, &cluster, "return 4\nstop 1\nstop 2\nreturn 1\nreturn 2", NULL));
     cr_expect_gt(runbook_harm(&runbook, &cluster), 0);
     cr_expect(runbook_reorder(&runbook, &cluster));
     cr_expect_eq(runbook_harm(&runbook, &cluster), 0);
@@ -214,9 +216,9 @@ Test(kafka_cluster, sees_new_harm_although_a_worse_one_was_there_before)
 Test(kafka_cluster, rolls_in_the_given_order_and_replaces_only_destroyed_brokers)
 {
     import(HEADER(1) PARTITION(0, HEALTHY), "kraft-4.x");
-    cr_assert(runbook_read(&runbook, &cluster, "roll 3 1 2"));
+    cr_assert(runbook_read(&runbook, &cluster, "roll 3 1 2", NULL));
     cr_expect_arr_eq(runbook.steps[0].order, "\2\0\1", 3);
-    cr_expect(!runbook_read(&runbook, &cluster, "stop 1\nreplace 1"));
+    cr_expect(!runbook_read(&runbook, &cluster, "stop 1\nreplace 1", NULL));
     release();
 }
 
@@ -326,7 +328,7 @@ static void expect_short_outage(void *context, const struct runbook_step *step,
 Test(kafka_cluster, producers_find_the_new_leaders_during_a_roll)
 {
     import(THREE, "zk-2.8");
-    cr_assert(runbook_read(&runbook, &cluster, "roll all"));
+    cr_assert(runbook_read(&runbook, &cluster, "roll all", NULL));
     cr_expect(runbook_rehearse(&runbook, &cluster,
                                &(struct runbook_rehearsal){1000, expect_short_outage, NULL}));
     release();

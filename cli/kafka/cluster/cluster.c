@@ -273,10 +273,9 @@ static void take_topic(struct cluster *c, const struct kafka_image *image,
                                            : (uint32_t)settings[KAFKA_CONTROLLER_PARTITIONS].low;
     topic->min_isr = (uint32_t)kafka_topic_get(&order->topic, KAFKA_CONFIG_MIN_ISR,
                                                settings[KAFKA_CONTROLLER_MIN_ISR].low);
-    const bool obeyed = cluster_controller(c)->kind == &kafka_broker_kind ||
-                        kafka_has_rule(c->rules, KAFKA_RULE_KRAFT_UNCLEAN_SETTING);
-    topic->unclean = obeyed && kafka_topic_get(&order->topic, KAFKA_CONFIG_UNCLEAN,
-                                               settings[KAFKA_CONTROLLER_UNCLEAN].low);
+    topic->unclean = kafka_topic_get(&order->topic, KAFKA_CONFIG_UNCLEAN,
+                                     settings[KAFKA_CONTROLLER_UNCLEAN].low);
+    topic->own = order->topic.own;
     for (uint32_t i = 0; i < topic->count; i++) {
         struct kafka_assignment a;
         if (!given || !kafka_assignment_next(&given, &order->ids, &a)) {
@@ -316,10 +315,12 @@ bool cluster_from_scenario(struct cluster *c, const struct scenario *scenario)
     }
     take_brokers(c, &image);
     const struct sim_plan_node *controller = cluster_controller(c);
+    c->zookeeper = controller->kind == &kafka_broker_kind;
     c->elr = controller->settings[KAFKA_CONTROLLER_ELR].low > 0;
     c->hands_over =
         sim_group_node(plan, c->broker_group)->settings[KAFKA_SET_CONTROLLED_SHUTDOWN].low;
-    c->rules = kafka_rules(controller->settings[KAFKA_SET_VERSION].low);
+    c->version = (enum kafka_version)controller->settings[KAFKA_SET_VERSION].low;
+    c->rules = kafka_rules(c->version);
     struct kafka_topic_reader reader = {.text = text_of(c, controller, "topics"),
                                         .ids = text_of(c, controller, "imported.broker.ids")};
     for (struct kafka_topic_order order; kafka_topic_next(&reader, &order);) {

@@ -10,6 +10,7 @@
 #include <cjson/cJSON.h>
 #include <stdio.h>
 
+#include "nodes/kafka/common/version.h"
 #include "nodes/kafka/metadata/elect.h"
 #include "scenarios/src/scenario.h"
 
@@ -26,8 +27,9 @@ struct cluster_topic {
     uint32_t stated;    /* As described: its PartitionCount; 0: not given. */
     uint32_t first;     /* Its partitions in the cluster's list. */
     uint32_t count;
-    uint32_t min_isr; /* From a scenario, as the next. */
-    bool unclean;
+    uint32_t min_isr; /* From a scenario, as the next two. */
+    bool unclean;     /* The setting; see cluster_obeys_unclean(). */
+    uint32_t own;     /* A bit for each enum kafka_topic_config that it does not inherit. */
 };
 
 struct cluster_partition {
@@ -51,9 +53,12 @@ struct cluster_findings { /* Of what-if or plan. */
     cJSON *json;          /* If not NULL, the results are added to it instead of being printed. */
     bool loss;            /* Acknowledged records are lost. */
     bool outage; /* A partition stays without a leader or writes, or the controllers lose quorum. */
+    bool unfinished;       /* A reassignment does not finish. */
+    char assumptions[600]; /* A line for each guess that the figures of a move rest on. */
 };
 
-/* Start with all zero. Brokers are in the order of their ids; a kafka_set has them by place. */
+/* Start with all zero. Brokers are in the order of their ids, followed by those that a runbook
+ * adds; a kafka_set has them by place. */
 struct cluster {
     struct cluster_broker brokers[KAFKA_BROKERS_MAX];
     uint32_t broker_count;
@@ -70,7 +75,9 @@ struct cluster {
     kafka_set destroyed;             /* Down, and their disks are gone. */
     bool elr;                        /* Eligible leader replicas (KIP-966) are in use. */
     bool old_header;                 /* As described: no blank after the colon, as up to 2.3. */
+    bool zookeeper;                  /* From a scenario. */
     bool hands_over;                 /* controlled.shutdown.enable */
+    enum kafka_version version;      /* From a scenario. */
     uint64_t rules;                  /* enum kafka_rule */
     const struct scenario *scenario; /* Borrowed; NULL while it is imported. */
     uint32_t broker_group;           /* In that scenario. */
@@ -175,6 +182,8 @@ struct cluster cluster_fork(const struct cluster *c);
 kafka_set cluster_concerned(const struct cluster *c, enum cluster_action action, kafka_set brokers);
 /* Apply an action, and let the replicas catch up. Returns the greatest harm meanwhile. */
 struct cluster_harm cluster_apply(struct cluster *c, enum cluster_action action, kafka_set brokers);
+/* Does the controller obey unclean.leader.election.enable? */
+bool cluster_obeys_unclean(const struct cluster *c);
 bool cluster_has_spare(const struct cluster *c,
                        uint32_t partition); /* An in-sync replica to lose. */
 enum cluster_service cluster_service(const struct cluster *c, uint32_t partition);

@@ -7,7 +7,9 @@ struct cluster cluster_fork(const struct cluster *c)
 {
     struct cluster copy = *c;
     copy.partitions = cluster_alloc(c->partition_count, sizeof *c->partitions);
-    memcpy(copy.partitions, c->partitions, c->partition_count * sizeof *c->partitions);
+    if (c->partition_count > 0) {
+        memcpy(copy.partitions, c->partitions, c->partition_count * sizeof *c->partitions);
+    }
     return copy;
 }
 
@@ -33,6 +35,11 @@ bool cluster_has_spare(const struct cluster *c, uint32_t partition)
 {
     const struct kafka_partition_info *p = &c->partitions[partition].info;
     return kafka_set_size(p->isr) > min_isr_of(c, p);
+}
+
+bool cluster_obeys_unclean(const struct cluster *c)
+{
+    return c->zookeeper || kafka_has_rule(c->rules, KAFKA_RULE_KRAFT_UNCLEAN_SETTING);
 }
 
 static bool lacks_quorum(const struct cluster *c, kafka_set down)
@@ -63,11 +70,11 @@ uint64_t cluster_harm_rank(struct cluster_harm harm)
 static void elect(const struct cluster *c, struct kafka_partition_info *p, kafka_set isr,
                   kafka_set lossy)
 {
+    const bool unclean = c->topics[p->topic].unclean && cluster_obeys_unclean(c);
     const struct kafka_elect how = {.target = isr,
                                     .live = ~c->down,
                                     .lossy = lossy,
-                                    .election = c->topics[p->topic].unclean ? KAFKA_ELECT_UNCLEAN
-                                                                            : KAFKA_ELECT_ANY,
+                                    .election = unclean ? KAFKA_ELECT_UNCLEAN : KAFKA_ELECT_ANY,
                                     .min_isr = min_isr_of(c, p),
                                     .elr = c->elr,
                                     .missing_rules = ~c->rules};
@@ -122,7 +129,10 @@ static void start(struct cluster *c, kafka_set brokers)
         }
         const kafka_set isr =
             p->isr | (kafka_partition_replicas(p) & ~c->down & ~c->partitions[i].lagging);
-        if (p->leader >= 0 && isr != p->isr) {
+        if (p->leader >= 0 && (isr != p->isr || p->adding || p->removing)) {
+            /* Now, because the end of a move can make one of the new members lead. */
+            kafka_set *complete = &c->partitions[i].complete;
+            *complete |= *complete & kafka_bit(p->leader) ? isr : 0;
             elect(c, p, isr, 0);
         }
     }
@@ -135,7 +145,7 @@ static void track_records(struct cluster *c)
 {
     for (uint32_t i = 0; i < c->partition_count; i++) {
         struct cluster_partition *p = &c->partitions[i];
-        p->complete &= ~c->destroyed;
+        p->complete &= kafka_partition_replicas(&p->info) & ~c->destroyed;
         if (p->complete & kafka_bit(p->info.leader)) {
             p->complete = p->info.isr | (cluster_service(c, i) == CLUSTER_SERVES ? 0 : p->complete);
         } else if (p->info.leader >= 0) {

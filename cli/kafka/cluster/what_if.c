@@ -23,6 +23,18 @@ static bool falls_to(const struct cluster *before, const struct cluster *after, 
            cluster_service(before, partition) < service;
 }
 
+enum { NO_LEADER, NO_WRITES, LOSING_RECORDS, HARMS };
+
+static void mark(const struct cluster *before, const struct cluster *after, int harm, bool *marked)
+{
+    for (uint32_t i = 0; i < before->partition_count; i++) {
+        marked[i] =
+            harm == LOSING_RECORDS
+                ? after->partitions[i].complete == 0
+                : falls_to(before, after, i, harm == NO_LEADER ? CLUSTER_OFFLINE : CLUSTER_REFUSES);
+    }
+}
+
 static struct loss *try_loss(const struct cluster *c, struct losses *losses, kafka_set brokers)
 {
     struct loss *loss = cluster_append(&losses->list, &losses->count, sizeof *loss);
@@ -66,16 +78,12 @@ static void print_loss(const struct cluster *c, const struct loss *loss, bool al
     bool *marked = cluster_alloc(c->partition_count, sizeof *marked);
     (void)cluster_apply(&after, CLUSTER_LOSE, loss->brokers);
     printf("%-28s%10u %10u\n", loss->name, loss->harm.offline, loss->harm.refusing);
-    for (enum cluster_service s = CLUSTER_OFFLINE; s > CLUSTER_SERVES; s--) {
-        for (uint32_t i = 0; i < c->partition_count; i++) {
-            marked[i] = falls_to(c, &after, i, s);
-        }
-        cluster_print_names(c, s == CLUSTER_OFFLINE ? "no leader" : "no writes", marked, all);
+    static const char *const titles[HARMS] = {"no leader", "no writes",
+                                              "records lost by an unclean election"};
+    for (int harm = 0; harm < HARMS; harm++) {
+        mark(c, &after, harm, marked);
+        cluster_print_names(c, titles[harm], marked, all);
     }
-    for (uint32_t i = 0; i < c->partition_count; i++) {
-        marked[i] = after.partitions[i].complete == 0;
-    }
-    cluster_print_names(c, "records lost by an unclean election", marked, all);
     print_groups(c, &after);
     if (loss->harm.no_quorum) {
         puts(CLUSTER_NO_QUORUM);
@@ -135,16 +143,11 @@ static void add_losses(cJSON *json, const char *key, const struct cluster *c, st
         for (kafka_set left = loss->brokers; left; left &= left - 1) {
             cJSON_AddItemToArray(ids, cJSON_CreateNumber(c->brokers[__builtin_ctzll(left)].id));
         }
-        for (enum cluster_service s = CLUSTER_OFFLINE; s > CLUSTER_SERVES; s--) {
-            for (uint32_t i = 0; i < c->partition_count; i++) {
-                marked[i] = falls_to(c, &after, i, s);
-            }
-            cluster_add_names(item, s == CLUSTER_OFFLINE ? "no_leader" : "no_writes", c, marked);
+        static const char *const keys[HARMS] = {"no_leader", "no_writes", "losing_records"};
+        for (int harm = 0; harm < HARMS; harm++) {
+            mark(c, &after, harm, marked);
+            cluster_add_names(item, keys[harm], c, marked);
         }
-        for (uint32_t i = 0; i < c->partition_count; i++) {
-            marked[i] = after.partitions[i].complete == 0;
-        }
-        cluster_add_names(item, "losing_records", c, marked);
         cJSON_AddBoolToObject(item, "no_quorum", loss->harm.no_quorum);
         free(after.partitions);
     }

@@ -80,8 +80,7 @@ static bool uses_zookeeper(const struct evidence *e, uint32_t release)
     return !e->values[VOTERS] && !e->values[BOOTSTRAP] && release < kafka_release(KAFKA_KRAFT_3_3);
 }
 
-/* Choose the newest profile of a mode that is not above the release; false if there is none. */
-static bool choose_profile(struct control_plane *plane, bool zookeeper, uint32_t release)
+bool control_plane_choose(struct control_plane *plane, bool zookeeper, uint32_t release)
 {
     bool found = false;
     for (enum kafka_version v = 0; kafka_versions[v]; v++) {
@@ -99,7 +98,8 @@ static bool take_version(const struct evidence *e, const char *name)
     const bool zookeeper = strncmp(name, "zk-", 3) == 0;
     const bool has_mode = zookeeper || strncmp(name, "kraft-", 6) == 0;
     const uint32_t release = control_plane_release(has_mode ? strchr(name, '-') + 1 : name, false);
-    if (!choose_profile(e->plane, has_mode ? zookeeper : uses_zookeeper(e, release), release)) {
+    if (!control_plane_choose(e->plane, has_mode ? zookeeper : uses_zookeeper(e, release),
+                              release)) {
         return errors_add("--version %s: expected a release of Apache Kafka, from zk-0.8 to zk-3.9 "
                           "or from kraft-3.3 to kraft-4.x, or of Confluent Platform, such as 7.5",
                           name);
@@ -116,7 +116,7 @@ static bool take_version(const struct evidence *e, const char *name)
 
 static bool try_release(const struct evidence *e, uint32_t release)
 {
-    return choose_profile(e->plane, uses_zookeeper(e, release), release);
+    return control_plane_choose(e->plane, uses_zookeeper(e, release), release);
 }
 
 /* The version of an image, a resource or a log. */
@@ -178,7 +178,8 @@ static void guess_version(const struct evidence *e)
     if (e->cluster->elr && try_release(e, kafka_release(with_elr))) {
         hint = "the Elr fields";
     } else if (uses_zookeeper(e, 0) && e->values[PROTOCOL] &&
-               choose_profile(e->plane, true, control_plane_release(e->values[PROTOCOL], false))) {
+               control_plane_choose(e->plane, true,
+                                    control_plane_release(e->values[PROTOCOL], false))) {
         hint = keys[PROTOCOL];
     } else if (e->cluster->old_header && try_release(e, OLD_HEADER_RELEASE)) {
         hint = "the old format of the topics";

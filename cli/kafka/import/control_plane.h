@@ -24,5 +24,7 @@ bool control_plane_init(struct survey *s, const struct cluster *c, const char *v
  * "kafka_2.13-3.9.0" or Confluent's "7.5.0"; 0 if the text names none. With `confluent`, or after
  * "cp-", numbers below 5 are Confluent's, too. */
 uint32_t control_plane_release(const char *text, bool confluent);
+/* Choose the newest profile of a mode that is not above the release; false if there is none. */
+bool control_plane_choose(struct control_plane *plane, bool zookeeper, uint32_t release);
 
 #endif

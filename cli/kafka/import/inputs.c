@@ -259,6 +259,11 @@ static bool read_documents(struct survey *s, const char *file, const char *text)
         if (yaml_tree_get(document, "brokers") && yaml_tree_get(document, "topics")) {
             good = good && kcat_read_json(s, file, document);
             found = true;
+        } else if (yaml_tree_get(document, "version") &&
+                   (yaml_tree_get(document, "brokers") || yaml_tree_get(document, "partitions"))) {
+            return errors_in(file, 0,
+                             "this is an input of `fallacy kafka plan`: --log-dirs takes the sizes "
+                             "of partitions, and the step `reassign FILE` takes a reassignment");
         } else if (yaml_tree_get(document, "kind")) {
             strimzi_collect(s, file, document, &found);
         } else {
@@ -285,8 +290,7 @@ static char *without_preamble(char *text)
     return text;
 }
 
-/* Remove what a terminal or a web page adds: colours, no-break spaces and Markdown's fences. */
-static void tidy(char *text)
+void survey_tidy(char *text)
 {
     char *end = text;
     for (const char *at = text; *at;) {
@@ -307,7 +311,7 @@ static void tidy(char *text)
 
 bool survey_read(struct survey *s, const char *file, char *text, enum survey_format usual)
 {
-    tidy(text);
+    survey_tidy(text);
     const bool detects = usual != SURVEY_RACKS && usual != SURVEY_GROUPS;
     const enum survey_format detected = detects ? detect(text) : usual;
     (void)survey_own(s, text);

@@ -44,15 +44,20 @@ static const struct sim_setting *modelled(const char *key)
     return NULL;
 }
 
-bool survey_is_key(const char *key)
+bool survey_lists(const char *const *keys, const char *key)
 {
-    for (const char *const *known = kafka_server_keys; *known; known++) {
-        const size_t length = strcspn(*known, "*");
-        if (strncmp(*known, key, length) == 0 && ((*known)[length] || !key[length])) {
+    for (; *keys; keys++) {
+        const size_t length = strcspn(*keys, "*");
+        if (strncmp(*keys, key, length) == 0 && ((*keys)[length] || !key[length])) {
             return true;
         }
     }
-    return modelled(key) != NULL;
+    return false;
+}
+
+bool survey_is_key(const char *key)
+{
+    return survey_lists(kafka_server_keys, key) || modelled(key) != NULL;
 }
 
 /* A key of a plug-in is listed. A typo in a key that decides the results is refused. */

@@ -146,6 +146,8 @@ char *survey_print(struct survey *s, const char *format, ...) __attribute__((for
 char *survey_line(char **text);
 /* Without the blanks at both ends; changes the text. */
 char *survey_trim(char *text);
+/* Remove what a terminal or a web page adds: colours, no-break spaces and Markdown's fences. */
+void survey_tidy(char *text);
 bool survey_starts(const char *text, const char *prefix);
 /* The value of a text that is a whole number up to INT32_MAX; else -1, also for NULL. */
 int32_t survey_number(const char *text);
@@ -163,6 +165,8 @@ void survey_add_release(struct survey *s, uint32_t release, struct survey_place 
 
 /* ---- settings.c ---------------------------------------------------------------------------- */
 
+/* Is the key in a list of the form of those in keys.h? */
+bool survey_lists(const char *const *keys, const char *key);
 /* Is this a key of Kafka's servers, or of the model's? */
 bool survey_is_key(const char *key);
 /* Check a setting, and keep it, or list it as ignored. Borrows its texts. */

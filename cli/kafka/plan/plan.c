@@ -1,13 +1,18 @@
 /* `fallacy kafka plan`: the steps of a runbook as given, and in a better order. */
-#include "cli/kafka/plan/runbook.h"
+#include "cli/kafka/plan/change.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
+
+#include "scenarios/src/values/units.h"
+#include "sim/base/text.h"
 
 struct report {
     struct cluster state;             /* Predicted, to see which replicas are destroyed. */
     bool *gone;                       /* Room for a mark for each partition. */
     struct cluster_findings findings; /* Of all tables so far. */
+    const struct runbook_load *load;
+    struct change_cost cost; /* Of the step, if it moves replicas. */
     bool all;
     bool lost;  /* The last table has lost records. */
     bool worse; /* A simulated step has left a partition worse than at first. */
@@ -89,7 +94,7 @@ static void print_row(const struct cluster *c, const struct runbook_step *step,
 static void print_skipped(const struct cluster *c, const struct runbook_step *step,
                           kafka_set concerned)
 {
-    if (!concerned) {
+    if (!concerned && step->brokers) {
         printf("    changes nothing: these brokers are %s\n",
                step->brokers & c->destroyed ? "destroyed; `replace` starts them empty"
                : step->brokers & c->down    ? "down"
@@ -99,6 +104,39 @@ static void print_skipped(const struct cluster *c, const struct runbook_step *st
         cluster_print_brokers(c, step->brokers & ~concerned);
         printf("\n");
     }
+}
+
+static void assume(struct report *r, bool applies, const char *what, uint64_t value,
+                   enum units_class unit, const char *option)
+{
+    char *text = r->findings.assumptions;
+    if (applies && !strstr(text, what)) {
+        sim_append(text, sizeof r->findings.assumptions, "%s is assumed to be %s; %s.\n", what,
+                   units_format(value, unit).text, option);
+    }
+}
+
+static void find_cost(struct report *r, const struct change *change, const struct cluster *before)
+{
+    const struct runbook_load *load = r->load;
+    change_cost_init(&r->cost, change, before, &r->state, load);
+    r->findings.unfinished |= !r->cost.finishes;
+    assume(r, r->cost.guesses_sizes && !load->knows_usual_bytes,
+           load->sizes ? "The size of a partition that --log-dirs lacks"
+                       : "The size of a partition",
+           load->usual_bytes, UNITS_SIZE,
+           "--log-dirs takes the output of `kafka-log-dirs.sh --describe`, and --partition-size "
+           "one size for all");
+    assume(r, r->cost.bytes > 0 && !load->knows_record_bytes, "The size of a new record",
+           load->record_bytes, UNITS_SIZE, "--record-size and --rate describe the writes");
+    assume(r, r->cost.bytes > 0 && !r->cost.slowest.throttled && !load->knows_bandwidth,
+           "The speed of a broker's network and disk", load->bandwidth, UNITS_RATE,
+           "--bandwidth names another");
+}
+
+static bool moves(const struct runbook_step *step)
+{
+    return step->change && step->change->move_count > 0;
 }
 
 /* Predict a step. Marks in `gone` the partitions that lose records although the run counted none,
@@ -112,7 +150,13 @@ static struct cluster_harm predict_step(struct report *r, const struct runbook_s
             c->partitions[i].complete && !result->lossy[i] &&
             (step->action == CLUSTER_DESTROY || c->partitions[i].initial != CLUSTER_SERVES);
     }
-    const struct cluster_harm harm = cluster_apply(c, step->action, step->brokers);
+    struct cluster before = cluster_fork(c);
+    const struct cluster_harm harm = runbook_apply(c, step);
+    if (moves(step)) {
+        change_cost_release(&r->cost);
+        find_cost(r, step->change, &before);
+    }
+    free(before.partitions);
     for (uint32_t i = 0; i < c->partition_count; i++) {
         r->gone[i] &= !c->partitions[i].complete;
     }
@@ -134,6 +178,21 @@ static void add_step(const struct report *r, const struct runbook_step *step,
     cJSON_AddNumberToObject(item, "records_lost", (double)result->lost);
     cJSON_AddNumberToObject(item, "outage_ns", (double)result->outage_ns);
     cJSON_AddBoolToObject(item, "outage_ongoing", result->outage_lasts);
+    if (moves(step)) {
+        cJSON_AddItemToObject(item, "move", change_cost_json(&r->cost, step->change, c));
+    }
+}
+
+static void print_change(const struct report *r, const struct runbook_step *step)
+{
+    if (moves(step)) {
+        change_cost_print(&r->cost, &r->state, r->all);
+    }
+    for (const char *line = step->change ? step->change->notes : ""; *line;) {
+        const size_t length = strcspn(line, "\n");
+        printf("    %.*s\n", (int)length, line);
+        line += length + (line[length] == '\n');
+    }
 }
 
 static void print_step(void *context, const struct runbook_step *step,
@@ -150,6 +209,7 @@ static void print_step(void *context, const struct runbook_step *step,
         return;
     }
     print_row(c, step, result, count_of(c, r->gone) > 0);
+    print_change(r, step);
     print_skipped(c, step, concerned);
     cluster_print_names(c,
                         step->action == CLUSTER_DESTROY
@@ -188,13 +248,15 @@ static bool print_table(const struct runbook *runbook, struct cluster *c,
     const bool good = runbook_rehearse(runbook, c, rehearsal);
     free(r->state.partitions);
     free(r->gone);
+    change_cost_release(&r->cost);
     return good;
 }
 
-bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all,
-                  struct cluster_findings *findings)
+bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct runbook_load *load,
+                  bool all, struct cluster_findings *findings)
 {
-    struct report report = {.findings = *findings, .all = all};
+    const uint64_t rate = load->rate;
+    struct report report = {.findings = *findings, .load = load, .all = all};
     const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
     if (findings->json) {
         cJSON_AddArrayToObject(findings->json, "steps");

@@ -16,7 +16,8 @@ struct acked { /* A batch. */
 
 struct partition {                      /* Of the run. */
     const struct kafka_replica *leader; /* When it was last observed; NULL: none. */
-    int64_t ends[KAFKA_REPLICAS_MAX];   /* Of each replica's log, when it was last seen. */
+    kafka_set hosts;                    /* The brokers that have had a replica. */
+    int64_t ends[KAFKA_BROKERS_MAX];    /* Of each one's log, when it was last seen. */
     enum cluster_service best;          /* Since just before the first step. */
 };
 
@@ -35,17 +36,18 @@ struct watch {
 
 static const struct kafka_partition_info *info_of(const struct watch *w, uint32_t partition)
 {
-    return &w->cluster->partitions[w->stage.origins[partition]].info;
+    return &w->predicted.partitions[w->stage.origins[partition]].info;
 }
 
 /* Note the leader and the ends of the logs. A broker's place is its node number. */
 static void note_logs(struct watch *w, uint32_t partition)
 {
-    const struct kafka_partition_info *info = info_of(w, partition);
     struct partition *p = &w->partitions[partition];
     p->leader = NULL;
-    for (uint32_t i = 0; i < info->replica_count; i++) {
-        const struct kafka_broker *broker = sim_world_state(w->world, (uint32_t)info->replicas[i]);
+    p->hosts |= kafka_partition_replicas(info_of(w, partition));
+    for (kafka_set left = p->hosts; left; left &= left - 1) {
+        const uint32_t i = (uint32_t)__builtin_ctzll(left);
+        const struct kafka_broker *broker = sim_world_state(w->world, i);
         const struct kafka_slot *slot = broker ? kafka_slot(broker, partition) : NULL;
         if (slot) {
             p->ends[i] = slot->replica.log.leo;
@@ -91,8 +93,9 @@ static void inspect_partition(struct watch *w, uint32_t number)
     const struct kafka_partition_info *info = info_of(w, number);
     struct partition *p = &w->partitions[number];
     note_logs(w, number);
-    for (uint32_t i = 0; i < info->replica_count; i++) {
-        p->ends[i] = w->predicted.destroyed & kafka_bit(info->replicas[i]) ? 0 : p->ends[i];
+    for (kafka_set gone = p->hosts & (w->predicted.destroyed | ~kafka_partition_replicas(info));
+         gone; gone &= gone - 1) {
+        p->ends[__builtin_ctzll(gone)] = 0;
     }
     const enum cluster_service stalled = w->predicted.partitions[origin].stalled;
     const enum cluster_service seen = service_of(p->leader);
@@ -114,7 +117,7 @@ static bool is_kept(const struct watch *w, const struct acked *a)
                (a->offset < log->leo && kafka_epochs_at(&log->epochs, a->offset) == a->epoch);
     }
     bool kept = false;
-    for (uint32_t i = 0; i < KAFKA_REPLICAS_MAX; i++) {
+    for (uint32_t i = 0; i < w->cluster->broker_count; i++) {
         kept = kept || a->offset < p->ends[i];
     }
     return kept;
@@ -162,6 +165,9 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
     begin_step(w, STAGE_WARM_UP_NS);
     for (uint32_t i = 0; i < w->stage.phase_count; i++) {
         const struct stage_phase *phase = &w->stage.phases[i];
+        if (phase->change) { /* First, so that new replicas are watched. */
+            change_apply(&w->predicted, phase->change);
+        }
         if (runner_go(runner, w->world, phase->end_ns) != RUNNER_UNTIL) {
             return false;
         }

@@ -1,16 +1,58 @@
 #define _POSIX_C_SOURCE 200809L
-#include "cli/kafka/plan/runbook.h"
+#include "cli/kafka/plan/change.h"
 
 #include <stdlib.h>
 #include <strings.h>
 
-#define BLANKS " \t\r,"
+#include "cli/kafka/import/survey.h"
+#include "nodes/kafka/metadata/placement.h"
+#include "sim/base/text.h"
+
+#define BLANKS RUNBOOK_BLANKS
 #define WORK_MAX 100000000 /* Of a search, in visits of a partition: a few seconds. */
 #define SEEN_MAX 65536
 
 static const char *const actions[CLUSTER_ACTIONS] = {
     [CLUSTER_ROLL] = "roll",       [CLUSTER_STOP] = "stop",     [CLUSTER_LOSE] = "lose",
     [CLUSTER_DESTROY] = "destroy", [CLUSTER_RETURN] = "return", [CLUSTER_REPLACE] = "replace"};
+
+static const struct {
+    const char *verb;
+    bool (*read)(struct change_reader *r, char *words, struct runbook_step *step);
+} changes[] = {{"add", change_read_add},
+               {"drain", change_read_drain},
+               {"reassign", change_read_reassign},
+               {"set", change_read_set},
+               {"upgrade", change_read_upgrade}};
+
+/* ---- Predictions --------------------------------------------------------------------------- */
+
+void change_apply(struct cluster *c, const struct change *change)
+{
+    for (uint32_t i = 0; change->topics && i < c->partition_count; i++) {
+        struct kafka_partition_info *p = &c->partitions[i].info;
+        /* As in the controller, a new min.insync.replicas ends the replicas' eligibility. */
+        p->elr = change->topics[p->topic].min_isr == c->topics[p->topic].min_isr ? p->elr : 0;
+    }
+    c->topics = change->topics ? change->topics : c->topics;
+    c->version = change->version;
+    c->rules = kafka_rules(change->version);
+    c->elr = change->elr;
+    c->hands_over = change->hands_over;
+    for (uint32_t i = 0; i < change->move_count; i++) {
+        const struct change_move *move = &change->moves[i];
+        (void)kafka_reassign(&c->partitions[move->partition].info, &move->target);
+    }
+    (void)cluster_apply(c, CLUSTER_RETURN, 0);
+}
+
+struct cluster_harm runbook_apply(struct cluster *c, const struct runbook_step *step)
+{
+    if (step->change) {
+        change_apply(c, step->change);
+    }
+    return cluster_apply(c, step->action, step->brokers);
+}
 
 /* ---- Reading ------------------------------------------------------------------------------- */
 
@@ -32,16 +74,20 @@ static kafka_set read_ids(const struct cluster *c, const char *word)
                         : strncmp(end, "\xe2\x80\x93", 3) == 0 ? 3
                                                                : 0;
     const long last = dash && end[dash] ? strtol(end + dash, &end, 10) : first;
-    const int32_t low = cluster_place(c, first), high = cluster_place(c, last);
-    return *end || end == word || low < 0 || high < low
-               ? 0
-               : (kafka_bit(high) - kafka_bit(low)) | kafka_bit(high);
+    kafka_set found = 0;
+    for (uint32_t i = 0; i < c->broker_count; i++) {
+        found |= (kafka_set)(c->brokers[i].id >= first && c->brokers[i].id <= last) << i;
+    }
+    return *end || end == word || cluster_place(c, first) < 0 || cluster_place(c, last) < 0 ? 0
+                                                                                            : found;
 }
 
-static bool read_brokers(struct cluster *c, uint32_t line, char **rest, struct runbook_step *step)
+bool change_read_brokers(struct change_reader *r, char *words, struct runbook_step *step)
 {
+    struct cluster *c = r->cluster;
+    const uint32_t line = r->line;
     bool zones = false;
-    for (const char *word; (word = strtok_r(NULL, BLANKS, rest)) != NULL;) {
+    for (const char *word; (word = strtok_r(NULL, BLANKS, &words)) != NULL;) {
         const bool is_keyword =
             is_word(word, "zone") || is_word(word, "rack") || is_word(word, "broker");
         if (is_keyword && !(zones && cluster_zone(c, word))) {
@@ -58,10 +104,13 @@ static bool read_brokers(struct cluster *c, uint32_t line, char **rest, struct r
                                 word, c->brokers[0].id, c->brokers[0].zone);
         }
         if (!found) {
+            char ids[200] = "";
+            for (uint32_t i = 0; i < c->broker_count; i++) {
+                SIM_APPEND(ids, " %d", c->brokers[i].id);
+            }
             return cluster_fail(
-                c, line,
-                "there is no broker \"%.80s\"; expected ids such as %d, `zone NAME` or `all`", word,
-                c->brokers[0].id);
+                c, line, "there is no broker \"%.80s\"; expected `zone NAME`, `all` or ids from:%s",
+                word, ids);
         }
         for (kafka_set left = found & ~step->brokers; left; left &= left - 1) {
             step->order[kafka_set_size(step->brokers)] = (int8_t)__builtin_ctzll(left);
@@ -85,11 +134,39 @@ static bool may_replace(struct cluster *c, uint32_t line, const struct runbook *
                         c->brokers[__builtin_ctzll(brokers & ~destroyed)].id);
 }
 
+static bool read_action(struct change_reader *r, const char *verb, char *words,
+                        struct runbook_step *step)
+{
+    for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
+        if (strcasecmp(verb, changes[i].verb) == 0) {
+            step->change = cluster_alloc(1, sizeof *step->change);
+            *step->change = (struct change){.settings = cJSON_CreateObject(),
+                                            .version = r->state.version,
+                                            .elr = r->state.elr,
+                                            .hands_over = r->state.hands_over};
+            return changes[i].read(r, words, step);
+        }
+    }
+    while (strcasecmp(verb, actions[step->action]) != 0) {
+        if (++step->action == CLUSTER_ACTIONS) { /* A misplaced file may have passwords. */
+            return cluster_fail(r->cluster, r->line,
+                                "expected roll, stop, lose, destroy, return, replace, add, drain, "
+                                "reassign, set or upgrade, found \"%.*s\"",
+                                (int)strcspn(verb, "=:"), verb);
+        }
+    }
+    return change_read_brokers(r, words, step) &&
+           (step->action != CLUSTER_REPLACE ||
+            may_replace(r->cluster, r->line, r->runbook, step->brokers));
+}
+
 static bool read_step(struct cluster *c, uint32_t line, char *text, void *context)
 {
-    struct runbook *runbook = context;
+    struct change_reader *r = context;
+    struct runbook *runbook = r->runbook;
     struct runbook_step step = {0};
     char *rest;
+    survey_tidy(text);
     text += strspn(text, BLANKS);
     size_t length = strcspn(text, "#");
     while (length > 0 && strchr(BLANKS, text[length - 1])) {
@@ -108,36 +185,50 @@ static bool read_step(struct cluster *c, uint32_t line, char *text, void *contex
                   !strpbrk(rest ? rest : "", "0123456789"))) {
         return true; /* An empty line, or the header of a table. */
     }
-    while (strcasecmp(verb, actions[step.action]) != 0) {
-        if (++step.action == CLUSTER_ACTIONS) {
-            return cluster_fail(
-                c, line, "expected roll, stop, lose, destroy, return or replace, found \"%.*s\"",
-                (int)strcspn(verb, "=:"), verb); /* A misplaced file may have passwords. */
-        }
-    }
     if (runbook->count == RUNBOOK_STEPS_MAX) {
         return cluster_fail(c, line, "a runbook has at most %d steps", RUNBOOK_STEPS_MAX);
     }
-    const bool good =
-        read_brokers(c, line, &rest, &step) &&
-        (step.action != CLUSTER_REPLACE || may_replace(c, line, runbook, step.brokers));
+    r->line = line;
+    const bool good = read_action(r, verb, rest ? rest : text + length, &step);
     runbook->steps[runbook->count++] = step;
+    if (good) {
+        (void)runbook_apply(&r->state, &step);
+    }
     return good;
 }
 
-bool runbook_read(struct runbook *runbook, struct cluster *c, const char *text)
+bool runbook_read(struct runbook *runbook, struct cluster *c, const char *text,
+                  const struct runbook_files *files)
 {
+    struct change_reader r = {
+        .runbook = runbook, .files = files, .cluster = c, .state = cluster_fork(c)};
     runbook->count = 0;
-    return cluster_each_line(c, text, read_step, runbook) &&
+    const bool good = cluster_each_line(c, text, read_step, &r);
+    free(r.state.partitions);
+    return good &&
            (runbook->count > 0 ||
             cluster_fail(c, 0, "the runbook is empty; expected a step such as `roll 1 2 3`"));
+}
+
+void runbook_release(struct runbook *runbook)
+{
+    for (uint32_t i = 0; i < runbook->count; i++) {
+        struct change *change = runbook->steps[i].change;
+        if (change) {
+            free(change->moves);
+            free(change->topics);
+            cJSON_Delete(change->settings);
+            free(change);
+        }
+    }
+    runbook->count = 0;
 }
 
 /* ---- Better orders ------------------------------------------------------------------------- */
 
 static uint64_t take_step(struct cluster *c, const struct runbook_step *step)
 {
-    return cluster_harm_rank(cluster_apply(c, step->action, step->brokers));
+    return cluster_harm_rank(runbook_apply(c, step));
 }
 
 uint64_t runbook_harm(const struct runbook *runbook, const struct cluster *c)
@@ -167,10 +258,16 @@ static bool starts(const struct runbook_step *step)
     return step->action >= CLUSTER_RETURN;
 }
 
-/* Every order must have the same result, so a broker's stops and starts keep their sequence. */
+/* Every order must have the same result, so a broker's stops and starts keep their sequence, and no
+ * step passes a change. */
 static bool is_ready(const struct search *s, const struct cluster *c, uint32_t next)
 {
     const struct runbook_step *step = &s->given->steps[next];
+    for (uint32_t i = 0; i < next; i++) {
+        if (!s->done[i] && (step->change || s->given->steps[i].change)) {
+            return false;
+        }
+    }
     if (step->action == CLUSTER_ROLL) {
         return !(s->rolled[next] & c->down);
     }
@@ -210,7 +307,8 @@ static bool extend(struct search *s, const struct cluster *c, uint32_t depth)
         const struct runbook_step *step = &s->given->steps[i];
         if (!s->done[i] && starts(step) == (turn < count) && is_ready(s, c, i)) {
             struct cluster next = cluster_fork(c);
-            s->work += (uint64_t)(c->partition_count + 100) * kafka_set_size(step->brokers);
+            s->work += (uint64_t)(c->partition_count + 100) *
+                       (kafka_set_size(step->brokers) + (step->change != NULL));
             s->done[i] = true;
             s->order.steps[depth] = *step;
             found = take_step(&next, step) < s->bound && extend(s, &next, depth + 1);

@@ -1,6 +1,7 @@
 /* Runbooks: a step a line, such as `roll 1 2 3`, `lose zone b`, `destroy 4`.
  *
  *     runbook.c    reads a runbook, and searches for a better order of its steps
+ *     change.h     has the steps that change the cluster: add, drain, reassign, set, upgrade
  *     stage.c      turns a runbook into a scenario
  *     rehearse.c   simulates that under load
  *     plan.c       prints the results */
@@ -12,6 +13,7 @@
 #define RUNBOOK_STEPS_MAX 256
 
 struct runbook_step {
+    struct change *change; /* Comes before the action, which may have no brokers; or NULL. */
     enum cluster_action action;
     kafka_set brokers;
     int8_t order[KAFKA_BROKERS_MAX]; /* Of a roll: their places, as its line names them. */
@@ -23,8 +25,28 @@ struct runbook {
     uint32_t count;
 };
 
-/* False with c->problem set. */
-bool runbook_read(struct runbook *runbook, struct cluster *c, const char *text);
+struct runbook_files {
+    const char *runbook;             /* Its path. The files that it names are relative to it. */
+    char *(*read)(const char *file); /* The text, to be freed; NULL if it cannot be read. */
+};
+
+struct runbook_load {
+    uint64_t rate; /* Records a second, spread evenly over all partitions, with acks=all. */
+    /* Only the cost of a move depends on the rest. */
+    uint64_t record_bytes;
+    uint64_t bandwidth;   /* Bytes a second that a broker can send, and receive. */
+    const int64_t *sizes; /* Bytes by partition, or -1; NULL: all are unknown. */
+    uint64_t usual_bytes; /* Of a partition whose size is unknown. */
+    bool knows_record_bytes, knows_bandwidth, knows_usual_bytes; /* Else they are defaults. */
+};
+
+/* Brokers that the runbook adds join `c` as down. False with c->problem set. Release the runbook in
+ * either case; copies of it borrow its changes. */
+bool runbook_read(struct runbook *runbook, struct cluster *c, const char *text,
+                  const struct runbook_files *files);
+void runbook_release(struct runbook *runbook);
+/* Predict a step. Returns the greatest harm meanwhile. */
+struct cluster_harm runbook_apply(struct cluster *c, const struct runbook_step *step);
 /* The predicted rank of the harm at the worst step. */
 uint64_t runbook_harm(const struct runbook *runbook, const struct cluster *c);
 /* Reorder the steps for the least such harm. False if the search gave up before it had ruled out
@@ -61,7 +83,7 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
 
 /* Print the results, and a better order if there is one. `all`: name every partition. The
  * findings are about the given order. */
-bool runbook_plan(const struct runbook *runbook, struct cluster *c, uint64_t rate, bool all,
-                  struct cluster_findings *findings);
+bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct runbook_load *load,
+                  bool all, struct cluster_findings *findings);
 
 #endif

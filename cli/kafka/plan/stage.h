@@ -3,13 +3,14 @@
 #ifndef SCENARIOS_CLUSTER_STAGE_H
 #define SCENARIOS_CLUSTER_STAGE_H
 
-#include "cli/kafka/plan/runbook.h"
+#include "cli/kafka/plan/change.h"
 
 #define STAGE_WARM_UP_NS (75 * SIM_S) /* Before the first step. */
 
-struct stage_phase { /* A step; of a roll, the stop or the return of one broker. */
+struct stage_phase { /* A step or its change; of a roll, the stop or the return of one broker. */
     uint32_t step;
     uint64_t end_ns;
+    const struct change *change; /* Or NULL. */
     enum cluster_action action;
     kafka_set brokers;
 };

@@ -13,4 +13,11 @@ enum kafka_server_setting {
 
 extern const struct sim_setting kafka_server_settings[KAFKA_SET_COUNT];
 
+/* Do controllers, or else brokers, read a setting? Both read some, such as the version. */
+static inline bool kafka_reads_setting(bool controller, uint32_t index)
+{
+    return index == KAFKA_SET_VERSION || index >= KAFKA_SET_START_TIME ||
+           controller == (index >= KAFKA_CONTROLLER_ELECTION_TIMEOUT);
+}
+
 #endif

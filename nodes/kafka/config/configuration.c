@@ -161,9 +161,7 @@ static void review_changes(const struct sim_plan *plan, uint32_t group, struct s
     const bool is_broker = sim_group_node(plan, group)->kind == &kafka_broker_kind;
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault *f = &plan->faults[i];
-        if (kafka_changes(plan, f, group) && f->index != KAFKA_SET_VERSION &&
-            f->index < KAFKA_SET_START_TIME &&
-            is_broker == (f->index >= KAFKA_CONTROLLER_ELECTION_TIMEOUT)) {
+        if (kafka_changes(plan, f, group) && !kafka_reads_setting(!is_broker, f->index)) {
             const char *name = kafka_server_settings[f->index].name;
             kafka_refuse(review, name,
                          "an admin fault changes %s on \"%s\", but it is a setting of the %s; name "

@@ -1,0 +1,182 @@
+/* The steps of `fallacy kafka plan` that change a cluster, and the cost of a move. */
+#include "tests/support/command_line.h"
+
+#define K33 "scenarios/kafka/K33/"
+#define PLAN "kafka plan $D/c.json $D/steps --rate 10"
+#define HARMLESS "no step leaves a partition worse than it is now."
+#define MOVE(partition, replicas)                                                                  \
+    "{\"topic\": \"a\", \"partition\": " #partition ", \"replicas\": [" replicas "]}"
+#define MOVES(list) "{\"version\": 1, \"partitions\": [" list "]}"
+#define SIZE(partition, bytes) "{\"partition\": \"a-" #partition "\", \"size\": " #bytes "}"
+#define SIZES(list) "{\"brokers\": [{\"broker\": 1, \"logDirs\": [{\"partitions\": [" list "]}]}]}"
+
+TestSuite(kafka_runbooks, .init = make_folder, .fini = remove_folder);
+
+static void write_file(const char *name, const char *text)
+{
+    char path[128];
+    (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+    FILE *file = fopen(path, "w");
+    cr_assert(file && fputs(text, file) >= 0 && fclose(file) == 0);
+}
+
+static void import(const char *topics, const char *version)
+{
+    char command[200];
+    write_file("topics", topics);
+    write_file("properties", "min.insync.replicas=2\n");
+    (void)snprintf(command, sizeof command,
+                   "kafka import $D/topics $D/properties --version %s --out $D/c.json", version);
+    cr_assert_eq(fallacy(command), 0, "%s", output);
+}
+
+/* The topic a inherits min.insync.replicas, and b has its own. */
+static void import_two_topics(const char *version)
+{
+    import("Topic: a PartitionCount: 3 Configs: retention.ms=-1\n"
+           "Topic: a Partition: 0 Leader: 1 Replicas: 1,2,3 Isr: 1,2,3\n"
+           "Topic: a Partition: 1 Leader: 2 Replicas: 2,3,1 Isr: 2,3,1\n"
+           "Topic: a Partition: 2 Leader: 3 Replicas: 3,1,2 Isr: 3,1,2\n"
+           "Topic: b PartitionCount: 1 Configs: min.insync.replicas=2\n"
+           "Topic: b Partition: 0 Leader: 1 Replicas: 1,2,3 Isr: 1,2,3\n",
+           version);
+}
+
+Test(kafka_runbooks, records_outlive_all_old_brokers_only_if_they_are_drained)
+{
+    static const char *const versions[] = {"4.1", "zk-2.8"};
+    for (size_t i = 0; i < 2; i++) {
+        import_two_topics(versions[i]);
+        write_file("steps", "add 0 7 5\ndrain 1-3\ndestroy 1 2 3\n");
+        EXPECT_EXIT(0, PLAN " --fail-on loss,outage,unfinished", "copies 12 replicas with 12 GB",
+                    "changes the leader of 4 partitions", "4 GB on broker 0", HARMLESS);
+        write_file("steps", "add 0 7 5\ndestroy 1 2 3\n");
+        EXPECT_EXIT(1, PLAN " --fail-on loss", "every replica destroyed");
+    }
+}
+
+Test(kafka_runbooks, drains_within_the_zone_and_gives_the_reassignment)
+{
+    EXPECT_EXIT(0, "kafka import " K33 "topics.txt --racks " K33 "racks.txt --out $D/c.json");
+    write_file("steps", "drain 3\n");
+    EXPECT_EXIT(0, PLAN, "needs free disk: 4 GB on broker 6, 4 GB on broker 9\n", HARMLESS);
+    EXPECT_EXIT(0, PLAN " --json >$D/out");
+    shell("python3 -c \"import json; json.dump(json.load(open('$D/out'))['steps'][0]['move']"
+          "['reassignment'], open('$D/m.json', 'w'))\"");
+    write_file("steps", "reassign m.json\ndrain 3\n");
+    EXPECT_EXIT(0, PLAN, "4 GB on broker 6, 4 GB on broker 9\n", "these brokers have no replicas");
+    shell("cp " K33 "moves.txt $D");
+    write_file("steps", "reassign moves.txt\n");
+    EXPECT_EXIT(0, PLAN, "copies 3 replicas", "fewer zones than before: events-3\n");
+}
+
+Test(kafka_runbooks, calculates_the_time_from_the_sizes_and_the_slowest_broker)
+{
+#define TIMED "kafka plan $D/c.json $D/steps --log-dirs $D/sizes --rate 40 --record-size 100kB"
+    import_two_topics("3.9"); /* Each partition gets 1 MB/s. */
+    write_file("sizes", "Querying brokers\n" SIZES(SIZE(0, 5) "," SIZE(0, 700000000)) "\n" SIZES(
+                            SIZE(1, 350000000)));
+    write_file("m", MOVES(MOVE(0, "4, 2, 3")));
+    write_file("steps", "add 4\nreassign m --throttle 10000000\n");
+    EXPECT_EXIT(0, TIMED " --fail-on assumption,unfinished",
+                "takes about 100 s: broker 1 sends 700 MB, and new records take 3 MB/s");
+    EXPECT_EXIT(0, TIMED " --bandwidth 7MB/s", "takes about 6 min", "5 MB/s of its bandwidth");
+    write_file("m", MOVES(MOVE(0, "4, 2, 3") "," MOVE(1, "2, 3, 4") "," MOVE(2, "3, 4, 2")));
+    EXPECT_EXIT(1, TIMED " --fail-on assumption", "about 4 min: broker 4 receives 1.75 GB",
+                "that --log-dirs lacks is assumed to be 700MB");
+    EXPECT_EXIT(0, TIMED " --partition-size 70MB --json", "\"duration_s\":", "160,");
+    write_file("steps", "add 4\nreassign m throttle 3 MB/s\n");
+    EXPECT_EXIT(1, TIMED " --fail-on unfinished", "may never finish");
+}
+
+Test(kafka_runbooks, a_move_waits_for_a_broker_that_is_down)
+{
+    import_two_topics("4.1");
+    write_file("m", MOVES(MOVE(0, "4")));
+    write_file("steps", "add 4\nstop 4\nreassign m\n");
+    EXPECT_EXIT(1, PLAN " --fail-on unfinished", "or the controllers: a-0\n", HARMLESS);
+    write_file("steps", "add 4\nstop 4\nreassign m\nreturn 4\nstop 4\n");
+    EXPECT_EXIT(1, PLAN " --fail-on outage", "no leader: a-0\n", "No order");
+}
+
+Test(kafka_runbooks, a_setting_reaches_the_topics_that_inherit_it)
+{
+    import_two_topics("4.1");
+    write_file("steps", "set min.insync.replicas=3\nstop 1\n");
+    EXPECT_EXIT(0, PLAN, "needs no restart", "1 of 2 topics keep", "no writes: a-0 a-1 a-2\n");
+    write_file("steps", "set topic b min.insync.replicas=3\nset log.retention.ms=1000000\n");
+    EXPECT_EXIT(0, PLAN, HARMLESS);
+    write_file("steps", "set min.insync.replicas=3 topic b\nset log.retention.hours=24\n");
+    EXPECT_EXIT(0, PLAN, "is static", "no writes: b-0\n", "No order");
+    write_file("steps", "set ssl.key.password=hunter2\n");
+    EXPECT_EXIT(0, PLAN, "ssl.key.password needs no restart");
+    cr_expect_null(strstr(output, "hun"), "%s", output);
+}
+
+/* The prediction (what-if, and the advice of plan) and the rehearsal (its table) must both know it.
+ */
+Test(kafka_runbooks, kraft_elects_uncleanly_only_from_3_9_on)
+{
+    static const char topics[] = "Topic: a PartitionCount: 1 Configs: "
+                                 "min.insync.replicas=1,unclean.leader.election.enable=true\n"
+                                 "Topic: a Partition: 0 Leader: 1 Replicas: 1,2 Isr: 1,2\n";
+    static const char *const versions[] = {"kraft-3.9", "zk-3.6", "kraft-3.7"};
+    for (size_t i = 0; i < 3; i++) {
+        import(topics, versions[i]);
+        write_file("steps", "stop 2\nstop 1\nreturn 2\n");
+        EXPECT_EXIT(i < 2, PLAN " --fail-on loss");
+        cr_expect_eq(strstr(output, "records lost: a-0") != NULL, i < 2, "%s", output);
+    }
+    EXPECT_SAYS("return 2                             1");
+    write_file("steps", "stop 2\nstop 1\nreturn 2\nupgrade 3.9\n");
+    EXPECT_EXIT(1, PLAN " --fail-on loss", "begin to obey", "records lost: a-0");
+}
+
+Test(kafka_runbooks, an_upgrade_rolls_the_brokers_and_changes_defaults)
+{
+    import_two_topics("2.4");
+    write_file("steps", "set replica.lag.time.max.ms=10000\nupgrade to 3.9\n");
+    EXPECT_EXIT(0, PLAN, "each broker twice", "session.timeout.ms changes from 6000 to 18000",
+                HARMLESS);
+    cr_expect_null(strstr(output, "default of replica.lag"), "%s", output);
+    write_file("steps", "stop 1\nupgrade 2.8\n");
+    EXPECT_EXIT(1, PLAN " --fail-on outage", "no writes: a-0 a-1 a-2 b-0");
+}
+
+Test(kafka_runbooks, names_the_cause_and_the_remedy_of_a_bad_step)
+{
+    static const char *const cases[][3] = {
+        {"drain 3", "", "steps:1: broker 3 cannot be drained: a-0 needs 3 brokers"},
+        {"add 3", "", "broker 3 exists"},
+        {"add zone", "", "as in `add 4 zone a`"},
+        {"add 4\ndrain 3 throttle fast", "", "steps:2: expected the throttle"},
+        {"add 4\ndrain 3 throttle 0", "", "steps:2: expected the throttle"},
+        {"set min.insync.replica=2", "", "did you mean 'min.insync.replicas'"},
+        {"set min.insync.replicas=0", "", "a whole number from 1"},
+        {"set retention.ms=1", "", "add `topic NAME`"},
+        {"set retention.ms=1 topic c", "", "no topic \"c\""},
+        {"set min.insync.replicas 2", "", "KEY=VALUE"},
+        {"set eligible.leader.replicas.version=1", "", "needs Kafka 4.0"},
+        {"upgrade", "", "expected a version"},
+        {"upgrade 2.4", "", "downgrade"},
+        {"upgrade 4.0", "", "migrate it to KRaft"},
+        {"reassign none", "", "cannot read"},
+        {"reassign m", MOVES(""), "a list of \"partitions\""},
+        {"reassign m", "{\"partitions\": [" MOVE(0, "1"), "cut off"},
+        {"reassign m", "\n" MOVES(MOVE(0, "4")), "m:2: there is no broker 4; put `add 4`"},
+        {"reassign m", MOVES(MOVE(3, "1")), "no partition a-3"},
+        {"reassign m", MOVES(MOVE(0, "1, 1")), "different broker ids"},
+        {"reassign m", MOVES(MOVE(0, "1") "," MOVE(0, "2")), "listed twice"},
+        {"add 4 5 6 7 8 9\nreassign m", MOVES(MOVE(0, "4, 5, 6, 7, 8, 9")), "in two steps"},
+    };
+    import_two_topics("zk-3.6");
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_file("steps", cases[i][0]);
+        write_file("m", cases[i][1]);
+        EXPECT_EXIT(2, PLAN, cases[i][2]);
+    }
+    EXPECT_EXIT(2, PLAN " --log-dirs $D/m", "a list \"brokers\"");
+    EXPECT_EXIT(2, PLAN " --log-dirs " K33 "log-dirs.txt", "found no partition of this cluster");
+    EXPECT_EXIT(2, PLAN " --bandwidth 5", "--bandwidth 5: expected");
+    EXPECT_EXIT(2, "kafka import " K33 "log-dirs.txt --out $D/d.json", "--log-dirs takes");
+}
