@@ -228,13 +228,16 @@ const struct command commands[] = {
         "The exit code is 1 if a history violates its model, or if its verdict is unknown."),
      LINES("run " RAFT " --out run.db", "export run.db --format edn --out history.edn",
         "check history.edn --model sequential"), command_check},
-    {own, "kafka", "import|what-if|plan [ARGUMENT]...",
-     "Predicts which partitions of your Kafka cluster stop when brokers fail.",
+    {own, "kafka", "import|what-if|plan|verify [ARGUMENT]...",
+     "Predicts which partitions of your Kafka cluster stop when brokers fail, and checks the model "
+     "against Kafka itself.",
      OPTIONS({NULL, "import [FILE]...", "write the cluster that the files describe as a scenario; needs --out"},
         {NULL, "what-if CLUSTER.json", "try the loss of each broker, each zone and each pair of "
             "brokers"},
         {NULL, "plan CLUSTER.json RUNBOOK", "simulate a runbook, and look for a safer order of "
             "its steps"},
+        {NULL, "verify SCENARIO", "play a scenario on the model and on Kafka itself, and compare "
+            "them; needs --trust"},
         {"topics", "FILE", "the output of `kafka-topics.sh --describe`, or - for stdin"},
         {"racks", "FILE", "one line for each broker, with its id and its rack; a rack becomes a "
             "zone"},
@@ -253,7 +256,12 @@ const struct command commands[] = {
             "(default: 1kB)"},
         {"bandwidth", "RATE", "for plan: what a broker can send, and receive (default: 125MB/s)"},
         {"all", NULL, "list every affected partition and every harmful pair"},
-        {"json", NULL, "for what-if and plan: print the results as JSON"},
+        {"json", NULL, "for what-if, plan and verify: print the results as JSON"},
+        {"seeds", "A..B", "for verify: Kafka's seeds (default: 1..1); the model runs at least 20"},
+        {"release", "VERSION", "for verify: the release of Kafka, such as 4.1.0 (default: one that "
+            "fits kafka.version)"},
+        {"log", "FILE", "for verify: write the log lines of all real nodes"},
+        {"trust", NULL, "for verify: start Kafka with the scenario's settings"},
         {"fail-on", "LIST", "for what-if and plan: exit with 1 on any of loss, outage, "
             "assumption and unfinished, such as loss,outage"},
         {"set", "PATH=VALUE", "change the scenario or a broker setting, such as "

@@ -84,6 +84,15 @@ cli_sources = files(
   'sweep/sweep_report.c',
   'sweep/sweep_tests.c',
   'sweep/tally.c',
+  'verify/figures.c',
+  'verify/kafka_run.c',
+  'verify/model.c',
+  'verify/playable.c',
+  'verify/properties.c',
+  'verify/releases.c',
+  'verify/report.c',
+  'verify/translate.c',
+  'verify/verify_command.c',
 )
 yaml_dep = dependency('yaml-0.1')
 cli_lib = static_library('cli', cli_sources, c_args: version_arg,

@@ -126,6 +126,7 @@ if not get_option('core_only')
     'kafka/kafka_questions': [cli_dep],
     'kafka/kafka_runbooks': [cli_dep],
     'kafka/kafka_traces': [nodes_dep, cjson_dep],
+    'kafka/kafka_verify': [cli_dep],
     'kafka/kafka_zookeeper': [cli_dep],
     'kafka/zookeeper': [cli_dep],
     'plugins/maelstrom': [cli_dep],
@@ -230,6 +231,11 @@ if not get_option('core_only')
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
   test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
+  verify = [files('kafka/verify_check.py'), fallacy_exe]
+  test('kafka_verify_command', find_program('python3'), args: verify, protocol: 'tap', suite: 'short',
+    env: tests_env)
+  test('kafka_verify_long', find_program('python3'), args: verify + ['--long'], protocol: 'tap', timeout: 900,
+    suite: ['long', 'plain'], priority: 2, env: tests_env)
   test('golden_text', find_program('python3'), args: [files('golden_text.py'), fallacy_exe],
     protocol: 'tap', suite: ['short', 'plain'], env: tests_env)
 endif

@@ -70,6 +70,7 @@ int command_course(int argc, char **argv);
 int command_show(int argc, char **argv);
 int command_check(int argc, char **argv);
 int command_kafka(int argc, char **argv);
+int command_kafka_verify(int argc, char **argv);
 int command_maelstrom(int argc, char **argv);
 int command_servers(int argc, char **argv);
 int command_list(int argc, char **argv);

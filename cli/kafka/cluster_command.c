@@ -436,8 +436,10 @@ int command_kafka(int argc, char **argv)
     } else if (strcmp(verb, "plan") == 0 || strcmp(verb, "what-if") == 0 ||
                strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0) {
         return examine(argc, argv, *verb == 'p');
+    } else if (strcmp(verb, "verify") == 0) {
+        return command_kafka_verify(argc, argv);
     } else {
-        errors_add("expected import, what-if or plan; see fallacy help kafka");
+        errors_add("expected import, what-if, plan or verify; see fallacy help kafka");
     }
     return good ? EXIT_MET : EXIT_INPUT;
 }

@@ -26,6 +26,7 @@ enum server_setting {
     SERVER_CPUS,
     SERVER_MEMORY,
     SERVER_OPEN_FOLDERS,
+    SERVER_KILL_TIME,
     SERVER_SETTING_COUNT
 };
 

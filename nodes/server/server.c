@@ -8,6 +8,7 @@
 
 #include "sim/base/verdict.h"
 #include "sim/host/calls.h"
+#include "sim/process.h"
 #include "sim/world/program.h"
 
 #define LISTEN_NS (30 * SIM_S) /* The server must listen by then, and the adapter must answer. */
@@ -44,6 +45,9 @@ static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
     [SERVER_OPEN_FOLDERS] = {"open_folders", TEXT,
                              .summary = "real folders that the server may write to, separated by "
                                         "colons"},
+    [SERVER_KILL_TIME] = {"kill_time", SIM_SETTING_DURATION_RANGE, .maximum = 3600 * SIM_S,
+                          .summary = "the time from a kill until Linux has freed the memory and "
+                                     "closes the connections"},
 };
 
 const char *const server_roles[] = {"starting", "follower", "candidate", "leader", NULL};
@@ -164,6 +168,10 @@ static void boot(struct server *server, struct sim_env *env)
     };
     sim_observe(env, SIM_NOBODY,
                 &(struct server_observation){SERVER_BOOTED, .again = sim_boots(env) > 1});
+    const struct sim_value kill = sim_setting_range(env, SERVER_KILL_TIME);
+    if (kill.high > 0) {
+        sim_set_close_delay(env, sim_random_between(env, (uint64_t)kill.low, (uint64_t)kill.high));
+    }
     server->machine = machine_boot(env, &options);
     install(server, env);
     server->program = start_program(

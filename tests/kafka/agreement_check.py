@@ -10,6 +10,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+sys.dont_write_bytecode = True
+from record import agrees  # noqa: E402
+
 FOLDER = Path(__file__).parent / "real"
 PROGRAM = sys.argv[1]
 SEEDS = sys.argv[2] if len(sys.argv) > 2 else "5"
@@ -18,14 +21,6 @@ SEEDS = sys.argv[2] if len(sys.argv) > 2 else "5"
 def fallacy(*words):
     command = [PROGRAM, *map(str, words)]
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout
-
-
-def agrees(measure, model, real):
-    """A time: within 20 % or 1 s of the real range. A count: within a factor of 2 of the middle half."""
-    if measure.endswith("_s"):
-        return min(min(real) * 0.8, min(real) - 1) <= model <= max(max(real) * 1.2, max(real) + 1)
-    middle = sorted(real)[len(real) // 4 : len(real) - len(real) // 4]
-    return middle[0] // 2 <= model <= middle[-1] * 2
 
 
 def compare(file, real):

@@ -37,6 +37,10 @@ uint32_t kafka_producer_traits(const struct kafka_producer *p, const struct sim_
 void kafka_producer_log(struct kafka_producer *p, struct sim_env *env,
                         const struct kafka_pending *batch, int error, bool final)
 {
+    kafka_producer_observe(
+        p, env, NULL,
+        (struct kafka_observation){.what = final ? KAFKA_SAW_FAILURE : KAFKA_SAW_RETRY,
+                                   .error = error});
     if (kafka_first_case(p->logged[final], error)) {
         sim_log(env, "%s records for %s: %s", final ? "gives up on" : "retries",
                 kafka_routes_name(&p->routes, env, batch->partition).text, kafka_error_name(error));

@@ -17,6 +17,8 @@ enum kafka_observed {
     KAFKA_SAW_REFUSAL,     /* count */
     KAFKA_SAW_SPLIT,       /* batch, count: the records that it keeps. */
     KAFKA_SAW_TIMEOUT,     /* A request was given up, and may still arrive. */
+    KAFKA_SAW_RETRY,       /* error: a batch is sent again after it. */
+    KAFKA_SAW_FAILURE,     /* error: a batch is given up. */
     KAFKA_SAW_TRANSACTION, /* state */
     /* By consumers, all with `client`, `group` and `member`: */
     KAFKA_SAW_START,        /* topics; its node has the place `index` among `count`. */

@@ -125,6 +125,17 @@ static const struct config {
     [KAFKA_CONFIG_MESSAGE_BYTES] = {"max.message.bytes", 0, {0}},
 };
 
+void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, char *text,
+                             size_t size_bytes)
+{
+    const struct config *c = &configs[config];
+    if (c->words[0]) {
+        (void)snprintf(text, size_bytes, "%s=%s", c->name, c->words[topic->configs[config] != 0]);
+    } else {
+        (void)snprintf(text, size_bytes, "%s=%lld", c->name, (long long)topic->configs[config]);
+    }
+}
+
 static int64_t value_of(const struct config *config, struct word value)
 {
     if (!config->words[0]) {

@@ -37,6 +37,10 @@ bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_orde
 bool kafka_assignment_next(const char **text, const struct kafka_ids *known,
                            struct kafka_assignment *assignment);
 
+/* One of a topic's own configs as "KEY=VALUE". */
+void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, char *text,
+                             size_t size_bytes);
+
 /* Copy name number `index` of a list such as "orders, refunds", padded with zeros. False if the
  * list is shorter. */
 bool kafka_topic_listed(const char *list, uint32_t index, char name[KAFKA_TOPIC_NAME]);

@@ -48,8 +48,8 @@ def run(command: list[str], folder: Path, **environment: str) -> str:
 
 
 def keep(source: Source, tree: Path, release: Path) -> None:
-    """Copy the source's programs and jars out of unpacked packages, with the libraries they need."""
-    for folder, key in (("bin", "programs"), ("jars", "jars")):
+    """Copy the source's programs, libraries and jars out of unpacked packages, with what they need."""
+    for folder, key in (("bin", "programs"), ("lib", "libraries"), ("jars", "jars")):
         for pattern in source.get(key, []):
             found = sorted(path for path in tree.glob(pattern) if path.is_file())
             if not found:
@@ -59,7 +59,7 @@ def keep(source: Source, tree: Path, release: Path) -> None:
                 shutil.copy(path, release / folder / path.name)
     folders = ":".join(str(path) for pattern in ("lib", "lib/*-linux-gnu", "usr/lib", "usr/lib/*-linux-gnu")
                        for path in tree.glob(pattern))
-    for program in release.glob("bin/*"):
+    for program in [*release.glob("bin/*"), *release.glob("lib/*")]:
         listing = subprocess.run(["ldd", str(program)], env={**os.environ, "LD_LIBRARY_PATH": folders},
                                  capture_output=True, text=True, check=False).stdout  # Fails if static.
         for name, place in re.findall(r"^\s*(\S+) => (.*?)(?: \(0x\w+\))?$", listing, re.MULTILINE):
@@ -79,7 +79,7 @@ def debian_version(source: Source, work: Path) -> str:
 
 def from_debian(source: Source, version: str, work: Path, release: Path) -> None:
     packages = list(source["packages"])
-    if source.get("programs"):
+    if source.get("programs") or source.get("libraries"):
         plan = run([client("apt-get"), "--simulate", "--no-install-recommends", "install", *packages], work)
         packages += re.findall(r"^Inst (lib\S+) \(", plan, re.MULTILINE)  # Those that are missing.
     run([client("apt-get"), "download", *sorted(set(packages))], work)

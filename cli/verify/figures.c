@@ -1,0 +1,466 @@
+/* The model's measures, taken from the events of real nodes. docs/measures.md defines them. */
+#include <stdlib.h>
+
+#include "cli/verify/tally.h"
+#include "nodes/kafka/config/review.h"
+#include "nodes/kafka/metadata/topics.h"
+
+#define TIME_BITS 54
+#define TIME_MASK ((UINT64_C(1) << TIME_BITS) - 1)
+#define WORDS_MAX 12
+#define OFFSET_MAX (UINT64_C(1) << 26)
+
+enum fate { WAITS, ACKED, SENT, FAILED };
+
+struct record {
+    uint64_t value;
+    int64_t offset;
+    const struct kafka_topic *topic;
+    uint32_t partition; /* Once it is acknowledged. */
+    enum fate fate;
+    kafka_set stored, twice; /* The brokers that have it at the end, and that have it again. */
+};
+
+struct office {
+    uint32_t holder; /* A node; SIM_NOBODY before the first. */
+    int64_t epoch;
+    uint64_t since_ns;
+    bool resigned;
+};
+
+struct partition {
+    struct office leader;
+    uint64_t acked_ns;
+    int64_t starts[KAFKA_BROKERS_MAX]; /* Of the brokers' logs at the end. */
+};
+
+struct share { /* A partition, as a group of consumers reads it. */
+    uint64_t read_ns;
+    uint8_t *done; /* By offset. */
+    size_t done_count;
+};
+
+struct group {
+    uint64_t open;       /* Records that wait. */
+    uint64_t waiting_ns; /* Since when; SIM_NEVER: the last acknowledgement left none waiting. */
+    uint64_t failed_ns;
+    struct share *shares;
+};
+
+struct node {
+    struct record *records; /* In the order of their values. */
+    size_t count, capacity;
+    uint64_t open;
+    uint64_t down_ns;
+};
+
+struct verify_tally {
+    const struct verify *v;
+    struct verify_run *run;
+    struct node *nodes;
+    struct group *groups;
+    struct partition *partitions;
+    struct office controller;
+};
+
+struct event {
+    uint64_t now_ns;
+    uint32_t node;
+    uint32_t group;
+    char *words[WORDS_MAX];
+    size_t count;
+};
+
+static uint64_t number_of(const struct event *e, size_t word)
+{
+    return (uint64_t)strtoll(e->words[word], NULL, 10);
+}
+
+/* SIM_NOBODY if the words from 1 on name no partition of the scenario. */
+static uint32_t partition_of(const struct verify_tally *t, const struct event *e)
+{
+    const struct kafka_topic *topic = verify_topic(t->v, e->words[1]);
+    return topic && number_of(e, 2) < topic->partitions ? topic->first + (uint32_t)number_of(e, 2)
+                                                        : SIM_NOBODY;
+}
+
+static int by_value(const void *value, const void *record)
+{
+    const uint64_t a = *(const uint64_t *)value, b = ((const struct record *)record)->value;
+    return (a > b) - (a < b);
+}
+
+static struct record *record_of(const struct verify_tally *t, uint64_t value)
+{
+    const uint64_t node = value >> TIME_BITS;
+    return node < t->v->plan->node_count && t->nodes[node].count > 0
+               ? bsearch(&value, t->nodes[node].records, t->nodes[node].count,
+                         sizeof(struct record), by_value)
+               : NULL;
+}
+
+static void raise_figure(struct verify_tally *t, uint32_t group, enum verify_figure figure,
+                         uint64_t value)
+{
+    uint64_t *own = &t->run->figures[group][figure];
+    *own = *own == SIM_UNMEASURED || value > *own ? value : *own;
+}
+
+static void *grow(void *old, size_t count, size_t capacity, size_t element_bytes)
+{
+    void *larger = cluster_alloc(capacity, element_bytes);
+    if (count > 0) {
+        memcpy(larger, old, count * element_bytes);
+    }
+    free(old);
+    return larger;
+}
+
+/* ---- Producers ------------------------------------------------------------------------------ */
+
+static void take_send(struct verify_tally *t, const struct event *e)
+{
+    struct node *n = &t->nodes[e->node];
+    struct group *g = &t->groups[e->group];
+    if (n->count == n->capacity) {
+        n->capacity = 2 * n->capacity + 1024;
+        n->records = grow(n->records, n->count, n->capacity, sizeof *n->records);
+    }
+    n->records[n->count++] =
+        (struct record){.value = number_of(e, 1), .topic = verify_topic(t->v, e->words[2])};
+    n->open++;
+    g->open++;
+    g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
+}
+
+/* NULL unless the record was waiting. */
+static struct record *end_record(struct verify_tally *t, const struct event *e, enum fate fate)
+{
+    struct record *r = record_of(t, number_of(e, 1));
+    if (!r || !r->topic || r->fate != WAITS || t->nodes[e->node].open == 0) {
+        return NULL;
+    }
+    r->fate = fate;
+    t->nodes[e->node].open--;
+    t->groups[e->group].open--;
+    return r;
+}
+
+static void take_ack(struct verify_tally *t, const struct event *e)
+{
+    const int64_t offset = (int64_t)number_of(e, 3);
+    const bool asked = kafka_value(&t->v->plan->nodes[e->node], "acks") != 0;
+    struct record *r = end_record(t, e, asked ? ACKED : SENT);
+    struct group *g = &t->groups[e->group];
+    uint64_t *figures = t->run->figures[e->group];
+    if (!r || number_of(e, 2) >= r->topic->partitions) {
+        return;
+    }
+    r->partition = r->topic->first + (uint32_t)number_of(e, 2);
+    r->offset = offset;
+    t->partitions[r->partition].acked_ns = e->now_ns;
+    if (asked) { /* The wait for the first acknowledgement is the start-up. */
+        raise_figure(t, e->group, VERIFY_ACK_GAP,
+                     figures[VERIFY_ACKED] > 0 ? e->now_ns - g->waiting_ns : 0);
+        figures[VERIFY_ACKED]++;
+    }
+    g->waiting_ns = g->open > 0 ? e->now_ns : SIM_NEVER;
+}
+
+static void take_failure(struct verify_tally *t, const struct event *e)
+{
+    if (end_record(t, e, FAILED)) {
+        t->run->figures[e->group][VERIFY_GIVEN_UP]++;
+        t->groups[e->group].failed_ns = e->now_ns;
+        verify_note_error(t->run, e->words[2]);
+    }
+}
+
+static void take_retry(struct verify_tally *t, const struct event *e)
+{
+    if (e->now_ns >= VERIFY_STARTED_NS) {
+        verify_note_error(t->run, e->words[1]);
+    }
+}
+
+static void take_transaction(struct verify_tally *t, const struct event *e)
+{
+    t->run->figures[e->group][e->words[0][0] == 'c' ? VERIFY_COMMITTED : VERIFY_ABORTED]++;
+}
+
+/* ---- Consumers ------------------------------------------------------------------------------ */
+
+static void take_poll(struct verify_tally *t, const struct event *e)
+{
+    const uint32_t partition = partition_of(t, e);
+    if (partition != SIM_NOBODY) {
+        struct share *s = &t->groups[e->group].shares[partition];
+        const uint64_t sent_ns = number_of(e, 3) & TIME_MASK;
+        const uint64_t since_ns = sent_ns > s->read_ns ? sent_ns : s->read_ns;
+        raise_figure(t, e->group, VERIFY_READ_GAP,
+                     s->read_ns && since_ns < e->now_ns ? e->now_ns - since_ns : 0);
+        s->read_ns = e->now_ns;
+    }
+}
+
+static void take_processing(struct verify_tally *t, const struct event *e)
+{
+    const uint32_t partition = partition_of(t, e);
+    const uint64_t first = number_of(e, 3), end = first + number_of(e, 4);
+    if (partition == SIM_NOBODY || first > end || end > OFFSET_MAX) {
+        return;
+    }
+    struct share *s = &t->groups[e->group].shares[partition];
+    if (end > s->done_count) {
+        s->done = grow(s->done, s->done_count, 2 * end, 1);
+        s->done_count = 2 * end;
+    }
+    for (uint64_t offset = first; offset < end; offset++) {
+        t->run->figures[e->group][s->done[offset] ? VERIFY_DONE_AGAIN : VERIFY_PROCESSED]++;
+        s->done[offset] = true;
+    }
+}
+
+/* ---- Servers -------------------------------------------------------------------------------- */
+
+static void take_office(struct verify_tally *t, const struct event *e, struct office *office,
+                        int64_t epoch, enum verify_figure figure)
+{
+    /* A restarted broker replays its old role before it has registered, and serves nobody. */
+    if (office->holder != SIM_NOBODY && epoch <= office->epoch) {
+        return;
+    }
+    const uint64_t down_ns = office->holder != SIM_NOBODY ? t->nodes[office->holder].down_ns : 0;
+    if (down_ns > office->since_ns) {
+        raise_figure(t, t->v->brokers, figure, e->now_ns - down_ns);
+    }
+    *office = (struct office){e->node, epoch, e->now_ns, false};
+}
+
+static void take_role(struct verify_tally *t, const struct event *e)
+{
+    const uint32_t partition = partition_of(t, e);
+    const int64_t epoch = (int64_t)number_of(e, 3);
+    struct office *office = partition != SIM_NOBODY ? &t->partitions[partition].leader : NULL;
+    if (office && e->words[0][0] == 'l') {
+        take_office(t, e, office, epoch, VERIFY_LEADER_FAILOVER);
+    } else if (office && office->holder == e->node) {
+        office->resigned = true;
+    }
+}
+
+static void take_control(struct verify_tally *t, const struct event *e)
+{
+    take_office(t, e, &t->controller, (int64_t)number_of(e, 1), VERIFY_CONTROLLER_FAILOVER);
+}
+
+static uint32_t broker_place(const struct verify_tally *t, uint32_t node)
+{
+    return (node - t->v->plan->groups[t->v->brokers].first_node) % KAFKA_BROKERS_MAX;
+}
+
+static void take_log(struct verify_tally *t, const struct event *e)
+{
+    const uint32_t partition = partition_of(t, e);
+    if (partition != SIM_NOBODY) {
+        t->partitions[partition].starts[broker_place(t, e->node)] = (int64_t)number_of(e, 3);
+    }
+}
+
+static void take_stored(struct verify_tally *t, const struct event *e)
+{
+    const kafka_set broker = kafka_bit((int32_t)broker_place(t, e->node));
+    for (size_t i = 1; i < e->count; i++) {
+        struct record *r = record_of(t, number_of(e, i));
+        if (r) {
+            r->twice |= r->stored & broker;
+            r->stored |= broker;
+        }
+    }
+}
+
+/* ---- Events --------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *name;
+    size_t fields;
+    bool after_end;
+    void (*take)(struct verify_tally *t, const struct event *e);
+} events[] = {
+    {"send", 2, false, take_send},             /* value, topic */
+    {"acked", 3, false, take_ack},             /* value, partition, offset */
+    {"failed", 2, false, take_failure},        /* value, error */
+    {"error", 1, false, take_retry},           /* error */
+    {"committed", 0, false, take_transaction}, /* */
+    {"aborted", 0, false, take_transaction},   /* */
+    {"polled", 3, false, take_poll},           /* topic, partition, first value */
+    {"processed", 4, false, take_processing},  /* topic, partition, first offset, count */
+    {"leads", 3, false, take_role},            /* topic, partition, leader epoch */
+    {"follows", 3, false, take_role},          /* the same */
+    {"controls", 1, false, take_control},      /* epoch */
+    {"log", 3, true, take_log},                /* topic, partition, first offset */
+    {"stored", 0, true, take_stored},          /* values */
+};
+
+bool verify_tally_event(struct verify_tally *t, uint64_t now_ns, uint32_t node, const char *line)
+{
+    struct event e = {now_ns, node, t->v->plan->nodes[node].group};
+    char copy[1024], *rest = NULL;
+    (void)snprintf(copy, sizeof copy, "%s", line);
+    for (char *word = strtok_r(copy, " ", &rest); word && e.count < WORDS_MAX;
+         word = strtok_r(NULL, " ", &rest)) {
+        e.words[e.count++] = word;
+    }
+    for (size_t i = 0; i < sizeof events / sizeof *events; i++) {
+        if (e.count > events[i].fields && strcmp(e.words[0], events[i].name) == 0) {
+            if (events[i].after_end == (now_ns >= t->v->plan->duration_ns)) {
+                events[i].take(t, &e);
+            }
+            return true;
+        }
+    }
+    return false;
+}
+
+void verify_tally_down(struct verify_tally *t, uint64_t now_ns, uint32_t node)
+{
+    struct group *g = &t->groups[t->v->plan->nodes[node].group];
+    if (now_ns < t->v->plan->duration_ns) {
+        t->nodes[node].down_ns = now_ns;
+        g->open -= t->nodes[node].open;
+        t->nodes[node].open = 0;
+        g->waiting_ns = g->open > 0 ? g->waiting_ns : SIM_NEVER;
+    }
+}
+
+struct verify_tally *verify_tally_new(const struct verify *v, struct verify_run *run)
+{
+    const struct sim_plan *plan = v->plan;
+    struct verify_tally *t = cluster_alloc(1, sizeof *t);
+    *t = (struct verify_tally){v,
+                               run,
+                               cluster_alloc(plan->node_count, sizeof *t->nodes),
+                               cluster_alloc(plan->group_count, sizeof *t->groups),
+                               cluster_alloc(v->partition_count, sizeof *t->partitions),
+                               {SIM_NOBODY}};
+    for (uint32_t p = 0; p < v->partition_count; p++) {
+        t->partitions[p].leader.holder = SIM_NOBODY;
+    }
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_plan_node *node = sim_group_node(plan, g);
+        t->groups[g].waiting_ns = SIM_NEVER;
+        t->groups[g].shares = cluster_alloc(v->partition_count, sizeof(struct share));
+        for (enum verify_figure i = 0; i < VERIFY_FIGURES; i++) {
+            const bool applies = i == VERIFY_SENT_LOST ? kafka_value(node, "acks") == 0
+                                 : i == VERIFY_COMMITTED || i == VERIFY_ABORTED
+                                     ? kafka_value(node, "transactional.id") >= 0
+                                     : !verify_figures[i].is_time;
+            if (applies && verify_figures[i].role == verify_role(node)) {
+                run->figures[g][i] = 0;
+            }
+        }
+    }
+    return t;
+}
+
+/* ---- The end -------------------------------------------------------------------------------- */
+
+/* The brokers whose logs count: the leader's, or all if the partition has no leader. */
+static kafka_set keepers_of(const struct verify_tally *t, const struct office *leader)
+{
+    const bool leads = leader->holder != SIM_NOBODY && !leader->resigned &&
+                       t->nodes[leader->holder].down_ns <= leader->since_ns;
+    return leads ? kafka_bit((int32_t)broker_place(t, leader->holder)) : ~(kafka_set)0;
+}
+
+static void judge_record(struct verify_tally *t, uint32_t group, const struct record *r)
+{
+    uint64_t *figures = t->run->figures[group];
+    if (r->fate != ACKED && r->fate != SENT) {
+        figures[VERIFY_DUPLICATED] += r->twice != 0;
+        return;
+    }
+    const struct partition *p = &t->partitions[r->partition];
+    const kafka_set keepers = keepers_of(t, &p->leader);
+    bool kept = r->stored & keepers;
+    for (int32_t i = 0; i < KAFKA_BROKERS_MAX && r->fate == ACKED;
+         i++) { /* Or retention took it. */
+        kept = kept || ((keepers & kafka_bit(i)) && r->offset >= 0 && r->offset < p->starts[i]);
+    }
+    figures[VERIFY_DUPLICATED] += (r->twice & keepers) != 0;
+    if (r->fate == ACKED) {
+        figures[VERIFY_ACKED_LOST] += !kept;
+    } else {
+        figures[VERIFY_SENT_LOST] +=
+            !kept && (r->value & TIME_MASK) + SIM_S < t->v->plan->duration_ns;
+    }
+}
+
+/* A client does not tell the partition of a record that it still holds. It is taken to be the one
+ * that has been without an acknowledgement for longest. */
+static uint32_t likely_partition(const struct verify_tally *t, const struct kafka_topic *topic)
+{
+    uint32_t likely = topic->first;
+    for (uint32_t p = topic->first; p < topic->first + topic->partitions; p++) {
+        likely = t->partitions[p].acked_ns < t->partitions[likely].acked_ns ? p : likely;
+    }
+    return likely;
+}
+
+static bool reads(const struct sim_plan *plan, uint32_t group, const struct kafka_topic *topic)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    char name[KAFKA_TOPIC_NAME];
+    for (uint32_t i = 0; verify_role(node) == VERIFY_CONSUMER &&
+                         kafka_topic_listed(plan->texts[kafka_value(node, "topic")], i, name);
+         i++) {
+        if (strcmp(name, topic->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A record that was sent after the last poll of its partition has waited until the end. */
+static void judge_unread(struct verify_tally *t, const struct record *r)
+{
+    const struct sim_plan *plan = t->v->plan;
+    const uint64_t sent_ns = r->value & TIME_MASK;
+    const uint32_t partition =
+        r->fate == ACKED || r->fate == SENT ? r->partition : likely_partition(t, r->topic);
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const uint64_t read_ns = t->groups[g].shares[partition].read_ns;
+        if (sent_ns > read_ns && sent_ns < plan->duration_ns && reads(plan, g, r->topic)) {
+            raise_figure(t, g, VERIFY_READ_GAP, plan->duration_ns - sent_ns);
+        }
+    }
+}
+
+void verify_tally_finish(struct verify_tally *t)
+{
+    const struct sim_plan *plan = t->v->plan;
+    for (uint32_t i = 0; i < plan->node_count; i++) {
+        for (size_t r = 0; r < t->nodes[i].count; r++) {
+            if (t->nodes[i].records[r].topic) {
+                judge_record(t, plan->nodes[i].group, &t->nodes[i].records[r]);
+                judge_unread(t, &t->nodes[i].records[r]);
+            }
+        }
+        free(t->nodes[i].records);
+    }
+    for (uint32_t i = 0; i < plan->group_count; i++) {
+        const struct group *g = &t->groups[i];
+        if (g->waiting_ns != SIM_NEVER && t->run->figures[i][VERIFY_ACK_GAP] != SIM_UNMEASURED) {
+            raise_figure(t, i, VERIFY_ACK_GAP,
+                         (g->open > 0 ? plan->duration_ns : g->failed_ns) - g->waiting_ns);
+        }
+        for (uint32_t p = 0; p < t->v->partition_count; p++) {
+            free(g->shares[p].done);
+        }
+        free(g->shares);
+    }
+    free(t->nodes);
+    free(t->groups);
+    free(t->partitions);
+    free(t);
+}

@@ -1,0 +1,250 @@
+/* The model's figures and errors beside Kafka's, as a table or as JSON. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "cli/common/command.h"
+#include "cli/verify/verify.h"
+#include "reports/base/printer.h"
+#include "reports/story/result_json.h"
+
+struct sample {        /* The runs that have measured a figure. */
+    uint64_t *by_seed; /* With SIM_UNMEASURED for the others. */
+    uint64_t *sorted;
+    size_t runs, count;
+    uint64_t median;
+};
+
+struct comparison {
+    const struct verify *v;
+    const struct verify_runs *model, *real;
+    cJSON *rows; /* NULL: print the table. */
+    uint32_t compared, differing;
+    bool within_spread; /* Of the model's seeds, for some figure that differs. */
+};
+
+bool verify_agrees(bool is_time, uint64_t model, const uint64_t *real, size_t count)
+{
+    if (is_time) { /* Within 20 % or 1 s of the range. */
+        const uint64_t low = real[0], high = real[count - 1];
+        return model + (low / 5 > SIM_S ? low / 5 : SIM_S) >= low &&
+               model <= high + (high / 5 > SIM_S ? high / 5 : SIM_S);
+    }
+    /* Within a factor of 2 of the middle half. */
+    return model >= real[count / 4] / 2 && model <= 2 * real[count - 1 - count / 4];
+}
+
+static int ascending(const void *a, const void *b)
+{
+    return (*(const uint64_t *)a > *(const uint64_t *)b) -
+           (*(const uint64_t *)a < *(const uint64_t *)b);
+}
+
+static struct sample sample_of(const struct verify_runs *runs, uint32_t group, uint32_t figure)
+{
+    struct sample s = {cluster_alloc(runs->count, sizeof *s.by_seed),
+                       cluster_alloc(runs->count, sizeof *s.sorted), runs->count, 0,
+                       SIM_UNMEASURED};
+    for (size_t i = 0; i < runs->count; i++) {
+        s.by_seed[i] = s.sorted[i] = runs->runs[i].figures[group][figure];
+        s.count += s.by_seed[i] != SIM_UNMEASURED;
+    }
+    qsort(s.sorted, runs->count, sizeof *s.sorted, ascending);
+    if (s.count > 0) {
+        s.median = (s.sorted[(s.count - 1) / 2] + s.sorted[s.count / 2]) / 2;
+    }
+    return s;
+}
+
+static const char *value_text(uint64_t value, bool is_time, char text[32])
+{
+    if (is_time) {
+        (void)snprintf(text, 32, "%.2f", (double)value / 1e9);
+    } else {
+        (void)snprintf(text, 32, "%" PRIu64, value);
+    }
+    return text;
+}
+
+static void print_sample(const struct sample *s, bool is_time)
+{
+    char text[128] = "unmeasured", median[32], low[32], high[32];
+    if (s->count > 0) {
+        const int used = snprintf(text, sizeof text, "%s%s", value_text(s->median, is_time, median),
+                                  is_time ? " s" : "");
+        if (strcmp(value_text(s->sorted[0], is_time, low),
+                   value_text(s->sorted[s->count - 1], is_time, high)) != 0) {
+            (void)snprintf(text + used, sizeof text - (size_t)used, " (%s..%s)", low, high);
+        }
+    }
+    printf("  %-24s", text);
+}
+
+static void add_sample(cJSON *row, const char *name, const struct sample *s)
+{
+    cJSON *object = cJSON_AddObjectToObject(row, name);
+    result_json_known(object, "median", s->count > 0, s->median);
+    cJSON *values = cJSON_AddArrayToObject(object, "values");
+    for (size_t i = 0; i < s->runs; i++) {
+        (void)cJSON_AddItemToArray(values, s->by_seed[i] == SIM_UNMEASURED
+                                               ? cJSON_CreateNull()
+                                               : cJSON_CreateNumber((double)s->by_seed[i]));
+    }
+}
+
+static void print_verdict(struct comparison *c, bool agrees)
+{
+    c->compared++;
+    c->differing += !agrees;
+    if (!c->rows) {
+        printf("  %s%s%s\n", agrees ? "" : COLOUR_RED, agrees ? "agrees" : "DIFFERS",
+               agrees ? "" : COLOUR_OFF);
+    }
+}
+
+/* A failover is undefined for a leader that still runs, so the model alone may lack one. */
+static void compare_figure(struct comparison *c, uint32_t group, uint32_t figure)
+{
+    const struct verify_figure_info *info = &verify_figures[figure];
+    struct sample model = sample_of(c->model, group, figure),
+                  real = sample_of(c->real, group, figure);
+    if (real.count > 0 && (model.count > 0 || info->role != VERIFY_BROKER)) {
+        const bool agrees =
+            model.count > 0 && verify_agrees(info->is_time, model.median, real.sorted, real.count);
+        char name[2 * SIM_NAME_MAX];
+        (void)snprintf(name, sizeof name, "%s.%s", c->v->plan->groups[group].name, info->name);
+        c->within_spread |= !agrees && model.count > 0 && real.median >= model.sorted[0] &&
+                            real.median <= model.sorted[model.count - 1];
+        if (c->rows) {
+            cJSON *row = cJSON_CreateObject();
+            (void)cJSON_AddItemToArray(c->rows, row);
+            result_json_text(row, "name", name);
+            result_json_text(row, "unit", info->is_time ? "ns" : "count");
+            add_sample(row, "model", &model);
+            add_sample(row, "kafka", &real);
+            (void)cJSON_AddBoolToObject(row, "agrees", agrees);
+        } else {
+            printf("  %-34s", name);
+            print_sample(&model, info->is_time);
+            print_sample(&real, info->is_time);
+        }
+        print_verdict(c, agrees);
+    }
+    free(model.by_seed);
+    free(model.sorted);
+    free(real.by_seed);
+    free(real.sorted);
+}
+
+static size_t runs_with(const struct verify_runs *runs, const char *error)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < runs->count; i++) {
+        for (uint32_t e = 0; e < runs->runs[i].error_count; e++) {
+            count += strcmp(runs->runs[i].errors[e], error) == 0;
+        }
+    }
+    return count;
+}
+
+static int by_name(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+/* An error agrees if most runs of both sides have it, or of neither. */
+static void compare_errors(struct comparison *c)
+{
+    struct verify_run all = {0};
+    for (size_t i = 0; i < c->model->count + c->real->count; i++) {
+        const struct verify_run *run =
+            i < c->model->count ? &c->model->runs[i] : &c->real->runs[i - c->model->count];
+        for (uint32_t e = 0; e < run->error_count; e++) {
+            verify_note_error(&all, run->errors[e]);
+        }
+    }
+    qsort(all.errors, all.error_count, sizeof *all.errors, by_name);
+    for (uint32_t e = 0; e < all.error_count; e++) {
+        const size_t model = runs_with(c->model, all.errors[e]);
+        const size_t real = runs_with(c->real, all.errors[e]);
+        const bool agrees = (2 * model > c->model->count) == (2 * real > c->real->count);
+        c->within_spread |= !agrees && model > 0 && model < c->model->count;
+        if (c->rows) {
+            cJSON *row = cJSON_CreateObject();
+            (void)cJSON_AddItemToArray(c->rows, row);
+            result_json_text(row, "name", all.errors[e]);
+            result_json_u64(row, "model_runs", model);
+            result_json_u64(row, "kafka_runs", real);
+            (void)cJSON_AddBoolToObject(row, "agrees", agrees);
+        } else {
+            char texts[2][64];
+            (void)snprintf(texts[0], sizeof texts[0], "in %zu of %zu", model, c->model->count);
+            (void)snprintf(texts[1], sizeof texts[1], "in %zu of %zu", real, c->real->count);
+            printf("  %-34s  %-24s  %-24s", all.errors[e], texts[0], texts[1]);
+        }
+        print_verdict(c, agrees);
+    }
+}
+
+static void print_head(const struct comparison *c, const struct scenario *scenario)
+{
+    char model[64], real[160];
+    printf("%s%s%s\n%s, on Kafka %s%s%s\n", COLOUR_BOLD, scenario->title, COLOUR_OFF,
+           scenario->file, c->v->version, c->v->librdkafka[0] ? " with librdkafka " : "",
+           c->v->librdkafka);
+    if (scenario->without_effect) {
+        printf("Neither gets the settings that the model lacks: %s\n", scenario->without_effect);
+    }
+    (void)snprintf(model, sizeof model, "model, %zu seeds", c->model->count);
+    (void)snprintf(real, sizeof real, "Kafka, %zu seed%s", c->real->count,
+                   c->real->count == 1 ? "" : "s");
+    printf("\n  %-34s  %-24s  %s\n", "median (range)", model, real);
+}
+
+static void print_conclusion(const struct comparison *c)
+{
+    if (c->differing == 0) {
+        printf("\n%sThe model agrees with Kafka in all %u rows.%s\n", COLOUR_BOLD, c->compared,
+               COLOUR_OFF);
+        return;
+    }
+    printf("\n%sThe model differs from Kafka in %u of %u rows.%s\n", COLOUR_RED, c->differing,
+           c->compared, COLOUR_OFF);
+    if (c->within_spread && c->real->count < 5) {
+        printf("Some seeds of the model do as Kafka did, so chance may be the cause. Try --seeds "
+               "1..5.\n");
+    }
+}
+
+int verify_report(const struct verify *v, const struct scenario *scenario,
+                  const struct verify_runs *model, const struct verify_runs *real, bool json)
+{
+    cJSON *object = json ? cJSON_CreateObject() : NULL;
+    struct comparison c = {v, model, real};
+    if (json) {
+        result_json_text(object, "scenario", scenario->file);
+        result_json_text(object, "kafka", v->version);
+        result_json_text(object, "librdkafka", v->librdkafka);
+        result_json_text(object, "without_effect",
+                         scenario->without_effect ? scenario->without_effect : "");
+        result_json_seed(object, "first_seed", real->first_seed);
+        result_json_u64(object, "model_runs", model->count);
+        result_json_u64(object, "kafka_runs", real->count);
+        c.rows = cJSON_AddArrayToObject(object, "figures");
+    } else {
+        print_head(&c, scenario);
+    }
+    for (uint32_t g = 0; g < v->plan->group_count; g++) {
+        for (uint32_t i = 0; i < VERIFY_FIGURES; i++) {
+            compare_figure(&c, g, i);
+        }
+    }
+    c.rows = json ? cJSON_AddArrayToObject(object, "producer_errors") : NULL;
+    compare_errors(&c);
+    if (!json) {
+        print_conclusion(&c);
+    } else if (!cJSON_AddBoolToObject(object, "agrees", c.differing == 0) ||
+               !result_json_print(object)) {
+        return EXIT_FAULT;
+    }
+    return c.differing == 0 ? EXIT_MET : EXIT_UNMET;
+}

@@ -1,0 +1,67 @@
+"""The model against what Kafka did inside the simulator, which record.py keeps. Prints TAP.
+
+    tests/kafka/simulated_check.py PROGRAM [NAME]...
+
+With names, it prints every row of those scenarios. real/differences.txt lists the rows that are known to differ,
+and a row that agrees must not be there.
+"""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+
+sys.dont_write_bytecode = True
+from record import DATA, agrees, scenario_file  # noqa: E402
+
+PROGRAM, *WANTED = sys.argv[1:]
+SEEDS, ERROR_SEEDS = 20, 5
+
+
+def fallacy(*words):
+    command = [PROGRAM, *map(str, words), "--set", "checks=all"]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+def usual_errors(file):
+    """librdkafka does not report its retries."""
+    verbs = "gives up on" if re.search(r'"librdkafka"[^]]*"throughput"|"throughput"[^}]*"librdkafka"',
+                                       file.read_text()) else "retries|gives up on"
+    seen = Counter(error for seed in range(1, ERROR_SEEDS + 1) for error in set(re.findall(
+        rf"(?:{verbs}) records for \S+ (\w+)", fallacy("run", file, "--verbose", "--seed", seed))))
+    return sorted(error for error, count in seen.items() if 2 * count > ERROR_SEEDS)
+
+
+def rows(file, kafka):
+    """Yield each row's name, whether it agrees, and both sides."""
+    errors = usual_errors(file)
+    yield "errors", errors == kafka["errors"], f"Kafka {kafka['errors']}, model {errors}"
+    measures = [name for name in kafka if name != "errors"]
+    flags = [word for name in measures for word in ("--measure", name.removesuffix("_s"))]
+    lab = json.loads(fallacy("lab", file, "--seeds", f"1..{SEEDS}", "--jobs", 1, "--json", *flags))
+    for name, sample in zip(measures, lab["cells"][0]["measures"].values(), strict=True):
+        if sample["median"] is None:
+            yield name, "failover" in name, f"Kafka {kafka[name]}, model unmeasured"
+        else:
+            model = sample["median"] / (1e9 if name.endswith("_s") else 1)
+            yield name, agrees(name, model, kafka[name]), f"Kafka {kafka[name]}, model {model:g}"
+
+
+def main():
+    lines = DATA.with_name("differences.txt").read_text().splitlines()
+    known = {words[0]: set(words[1:]) for words in (line.split("#")[0].split() for line in lines) if words}
+    data = {name: kafka for name, kafka in json.loads(DATA.read_text()).items() if name in WANTED or not WANTED}
+    print(f"1..{len(data)}")
+    with tempfile.TemporaryDirectory() as folder:
+        for number, (name, kafka) in enumerate(data.items(), 1):
+            found = list(rows(scenario_file(name, folder), kafka))
+            differing = {row for row, ok, _ in found if not ok}
+            print(f"{'ok' if differing == known.get(name, set()) else 'not ok'} {number} - {name}")
+            for row, ok, text in found:
+                if WANTED or not ok:
+                    print(f"# {row} {'agrees' if ok else 'differs'}: {text}")
+
+
+main()

@@ -1,0 +1,130 @@
+/* `kafka verify` without Kafka: its tolerances, and its figures for events that are given. */
+#include <criterion/criterion.h>
+#include <stdlib.h>
+
+#include "cli/verify/tally.h"
+
+enum { BROKER1 = 1, BROKER2, PRODUCER, CONSUMER };
+enum { BROKERS = 1, PRODUCERS, CONSUMERS };
+#define END_S 20
+
+static struct scenario scenario;
+static struct verify v;
+static struct verify_run model, real;
+static struct verify_tally *tally;
+
+static void begin(void)
+{
+    cr_assert_eq(scenario_load(&scenario, "tests/kafka/leader_cut_loses.json", NULL, 0), SIM_OK);
+    v = (struct verify){.plan = &scenario.plan};
+    verify_run_init(&model, v.plan);
+    verify_run_init(&real, v.plan);
+    cr_assert(verify_is_playable(&v, scenario.file) && verify_run_model(&v, 1, &model));
+    tally = verify_tally_new(&v, &real);
+}
+
+static void end(void)
+{
+    free(model.figures);
+    free(real.figures);
+    free(v.topics);
+    free(v.partitions);
+    scenario_release(&scenario);
+}
+
+/* The value of the record that was sent in that second. */
+static unsigned long long value(uint64_t sent_s)
+{
+    return (unsigned long long)PRODUCER << 54 | sent_s * SIM_S;
+}
+
+#define EVENT(at_s, node, ...)                                                                     \
+    do {                                                                                           \
+        char line[200];                                                                            \
+        (void)snprintf(line, sizeof line, __VA_ARGS__);                                            \
+        cr_assert(verify_tally_event(tally, (at_s)*SIM_S, node, line));                            \
+    } while (0)
+
+static void write_record(uint64_t sent_s, uint64_t acked_s, int offset)
+{
+    EVENT(sent_s, PRODUCER, "send %llu orders", value(sent_s));
+    EVENT(acked_s, PRODUCER, "acked %llu 0 %d", value(sent_s), offset);
+}
+
+Test(kafka_verify, tolerances)
+{
+    const uint64_t times[] = {8 * SIM_S, 9 * SIM_S}, brief[] = {SIM_MS}, counts[] = {5, 5, 5, 26};
+    cr_expect(verify_agrees(true, 6400 * SIM_MS, times, 2));
+    cr_expect(verify_agrees(true, 10800 * SIM_MS, times, 2));
+    cr_expect_not(verify_agrees(true, 6300 * SIM_MS, times, 2));
+    cr_expect_not(verify_agrees(true, 10900 * SIM_MS, times, 2));
+    cr_expect(verify_agrees(true, SIM_S, brief, 1));
+    cr_expect_not(verify_agrees(true, 2 * SIM_S, brief, 1));
+    cr_expect(verify_agrees(false, 2, counts, 4) && verify_agrees(false, 10, counts, 4));
+    cr_expect_not(verify_agrees(false, 1, counts, 4) || verify_agrees(false, 11, counts, 4));
+    cr_expect_not(verify_agrees(false, 1, (const uint64_t[]){0}, 1));
+}
+
+Test(kafka_verify, the_last_leader_decides_what_is_lost, .init = begin, .fini = end)
+{
+    EVENT(1, BROKER1, "leads orders 0 0");
+    write_record(2, 7, 0); /* The start-up is no gap. */
+    write_record(8, 8, 1);
+    verify_tally_down(tally, 9 * SIM_S, BROKER1);
+    EVENT(12, BROKER2, "leads orders 0 1");
+    write_record(10, 13, 2);
+    EVENT(14, PRODUCER, "send %llu orders", value(14));
+    EVENT(15, PRODUCER, "failed %llu TimeoutException", value(14));
+    EVENT(END_S, BROKER1, "stored %llu %llu", value(2), value(8));
+    EVENT(END_S, BROKER2, "stored %llu %llu %llu", value(2), value(10), value(10));
+    cr_expect_not(verify_tally_event(tally, 0, PRODUCER, "acked 1"));
+    verify_tally_finish(tally);
+    const uint64_t *figures = real.figures[PRODUCERS];
+    cr_expect_eq(figures[VERIFY_ACKED], 3);
+    cr_expect_eq(figures[VERIFY_ACKED_LOST], 1);
+    cr_expect_eq(figures[VERIFY_DUPLICATED], 1);
+    cr_expect_eq(figures[VERIFY_GIVEN_UP], 1);
+    cr_expect_eq(figures[VERIFY_ACK_GAP], 3 * SIM_S);
+    cr_expect_eq(figures[VERIFY_COMMITTED], SIM_UNMEASURED);
+    cr_expect_eq(real.figures[BROKERS][VERIFY_LEADER_FAILOVER], 3 * SIM_S);
+    cr_expect_str_eq(real.errors[0], "TimeoutException");
+}
+
+Test(kafka_verify, without_a_leader_any_log_counts, .init = begin, .fini = end)
+{
+    EVENT(1, BROKER2, "leads orders 0 0");
+    write_record(2, 2, 0);
+    write_record(3, 3, 1);
+    write_record(4, 4, 2);
+    verify_tally_down(tally, 9 * SIM_S, BROKER2);
+    EVENT(END_S, BROKER1, "log orders 0 1"); /* Retention has deleted the first. */
+    EVENT(END_S, BROKER1, "stored %llu", value(3));
+    verify_tally_finish(tally);
+    cr_expect_eq(real.figures[PRODUCERS][VERIFY_ACKED_LOST], 1);
+}
+
+Test(kafka_verify, a_record_that_is_never_read_waits_until_the_end, .init = begin, .fini = end)
+{
+    write_record(2, 2, 0);
+    EVENT(6, CONSUMER, "polled orders 0 %llu", value(2));
+    EVENT(6, CONSUMER, "processed orders 0 0 3");
+    EVENT(7, CONSUMER, "processed orders 0 1 3");
+    write_record(12, 12, 4);
+    verify_tally_finish(tally);
+    cr_expect_eq(real.figures[CONSUMERS][VERIFY_PROCESSED], 4);
+    cr_expect_eq(real.figures[CONSUMERS][VERIFY_DONE_AGAIN], 2);
+    cr_expect_eq(real.figures[CONSUMERS][VERIFY_READ_GAP], (END_S - 12) * SIM_S);
+}
+
+Test(kafka_verify, kafka_gets_only_what_the_scenario_sets, .init = begin, .fini = end)
+{
+    char *broker = verify_properties(&v, BROKER1), *producer = verify_properties(&v, PRODUCER);
+    cr_expect(strstr(broker, "\nbroker.session.timeout.ms=3000\n"));
+    cr_expect(strstr(broker, "\nfallacy.topics=orders 1:2\n"));
+    cr_expect_not(strstr(broker, "replica.lag.time.max.ms"));
+    cr_expect(strstr(producer, "\nacks=1\n") && strstr(producer, "\nfallacy.throughput=20\n"));
+    cr_expect_not(strstr(producer, "\nenable.idempotence"));
+    free(broker);
+    free(producer);
+    verify_tally_finish(tally);
+}
