@@ -19,6 +19,7 @@ nodes_sources += files(
   'broker/serve.c',
   'broker/storage.c',
   'checks/broker.c',
+  'checks/cleaner.c',
   'checks/clients.c',
   'checks/exactly_once.c',
   'checks/failover.c',

@@ -107,6 +107,24 @@ static void add_servers(cJSON *object, const struct sim_world *world)
     }
 }
 
+static cJSON *object_in(cJSON *object, const char *key)
+{
+    cJSON *inner = cJSON_GetObjectItemCaseSensitive(object, key);
+    return inner ? inner : cJSON_AddObjectToObject(object, key);
+}
+
+/* "breakdowns": {GROUP: {BREAKDOWN: {PART: VALUE}}}, if there are any. */
+static void add_breakdowns(cJSON *object, const struct sim_world *world)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        for (const struct sim_figure_part *p = sim_figure_parts(world, g); p; p = p->next) {
+            cJSON *group = object_in(object_in(object, "breakdowns"), plan->groups[g].name);
+            result_json_u64(object_in(group, p->breakdown), p->name, p->value);
+        }
+    }
+}
+
 cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *world,
                        uint64_t wall_ns, bool met)
 {
@@ -141,6 +159,7 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
         result_json_known(metrics, name.text, values[i] != SIM_UNMEASURED, values[i]);
     }
     free(values);
+    add_breakdowns(object, world);
     return object;
 }
 

@@ -320,6 +320,28 @@ static void print_figures(const struct sim_world *world, const struct sim_metric
     }
 }
 
+/* The greatest parts of each breakdown that has several, unless all are 0. */
+static void print_parts(const struct sim_world *world, uint32_t group, void *stream)
+{
+    enum { SHOWN = 8 };
+    for (const struct sim_figure_part *p = sim_figure_parts(world, group); p;) {
+        const struct sim_figure_part *first = p;
+        uint32_t count = 0;
+        for (; p && strcmp(p->breakdown, first->breakdown) == 0; p = p->next) {
+            count++;
+        }
+        if (count < 2 || first->value == 0) {
+            continue;
+        }
+        fprintf(stream, "  %-28s of %s:", first->breakdown,
+                sim_world_plan(world)->groups[group].name);
+        for (uint32_t i = 0; i < count && i < SHOWN; i++, first = first->next) {
+            fprintf(stream, "%s %s %" PRIu64, i ? "," : "", first->name, first->value);
+        }
+        fprintf(stream, count > SHOWN ? ", and %" PRIu32 " more\n" : "\n", count - SHOWN);
+    }
+}
+
 /* ---- The whole ------------------------------------------------------------------------------ */
 
 struct story_text story_line_text(const struct story_line *line, const char *separator)
@@ -420,4 +442,7 @@ void story_print(const struct story *story, const struct sim_world *world, bool 
     print_operations(&metrics, sim_world_now_ns(world), stream);
     print_others(&metrics, stream);
     print_figures(world, &metrics, stream);
+    for (uint32_t group = 0; group < sim_world_plan(world)->group_count; group++) {
+        print_parts(world, group, stream);
+    }
 }

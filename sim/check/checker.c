@@ -1,6 +1,7 @@
 /* Checks of a node kind's own: each group has those of its kind. They are notified by the group's
  * own nodes and by those of the groups that its settings name. */
 #include "sim/check/checker.h"
+#include "sim/check/figure.h"
 #include "sim/check/ghost.h"
 #include "sim/load.h"
 #include "sim/plan/product.h"
@@ -279,6 +280,32 @@ void sim_checker_figure(struct sim_checker *checker, uint32_t figure, uint64_t v
 {
     assert(figure < checker->kind->figure_count);
     checker->figures[figure] = value;
+}
+
+void sim_checker_part(struct sim_checker *checker, const char *breakdown, const char *part,
+                      uint64_t value)
+{
+    struct sim_figure_part **at = &checker->checks->parts;
+    while (*at && (strcmp((*at)->name, part) != 0 || strcmp((*at)->breakdown, breakdown) != 0)) {
+        at = &(*at)->next;
+    }
+    struct sim_figure_part *p =
+        *at ? *at : sim_checker_alloc(checker, sizeof *p + strlen(part) + 1);
+    if (!p) {
+        return;
+    }
+    *at = *at ? p->next : NULL;
+    p->breakdown = breakdown;
+    p->value += value;
+    memcpy(p->name, part, strlen(part) + 1);
+    for (at = &checker->checks->parts; *at; at = &(*at)->next) {
+        const int order = strcmp((*at)->breakdown, breakdown);
+        if (order > 0 || (order == 0 && (*at)->value < p->value)) {
+            break;
+        }
+    }
+    p->next = *at;
+    *at = p;
 }
 
 uint64_t sim_checkers_figure(const struct sim_world *world, uint32_t group, uint32_t figure)

@@ -49,6 +49,10 @@ void sim_checker_mark_operation(const struct sim_checker *checker,
 
 /* Set one of its figures (an index into the kind's table), which are 0 at first. */
 void sim_checker_figure(struct sim_checker *checker, uint32_t figure, uint64_t value);
+/* Add to one part of a count that is broken down, such as "lag_by_partition" of "orders-3".
+ * `breakdown` must outlive the run; `part` is copied. */
+void sim_checker_part(struct sim_checker *checker, const char *breakdown, const char *part,
+                      uint64_t value);
 
 /* A map of the check's own, from two numbers to a third below UINT64_MAX; all are 0 at first. */
 uint64_t sim_checker_get(const struct sim_checker *checker, uint64_t a, uint64_t b);

@@ -13,3 +13,8 @@ struct sim_found sim_figure_named(const struct sim_world *world, const char *nam
     const struct sim_metric_info info = sim_measure_info(world->plan, &measure);
     return (struct sim_found){info.name, sim_world_measure(world, &metrics, &measure), info.unit};
 }
+
+const struct sim_figure_part *sim_figure_parts(const struct sim_world *world, uint32_t group)
+{
+    return world->checks[group].parts;
+}

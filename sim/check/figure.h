@@ -12,4 +12,14 @@ struct sim_found {
 
 struct sim_found sim_figure_named(const struct sim_world *world, const char *name);
 
+struct sim_figure_part { /* See sim_checker_part(). */
+    struct sim_figure_part *next;
+    const char *breakdown;
+    uint64_t value;
+    char name[];
+};
+
+/* Those of a group, by breakdown, and within one from the greatest value down. */
+const struct sim_figure_part *sim_figure_parts(const struct sim_world *world, uint32_t group);
+
 #endif

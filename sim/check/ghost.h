@@ -226,6 +226,7 @@ struct sim_checks { /* Of one group. */
     struct sim_checker *observers; /* and observations. */
     struct sim_promises *promises; /* NULL if none verifies a promise about logs. */
     bool *hears; /* By group: they get its tells, too. NULL without such checks. */
+    struct sim_figure_part *parts; /* See sim_checker_part(). */
 };
 
 /* ---- check.c ------------------------------------------------------------------------------ */

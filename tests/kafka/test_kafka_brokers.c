@@ -115,7 +115,7 @@ Test(kafka_brokers, known_keys_without_effect_are_listed_once)
     write_properties("log.dirs=/data\nlistener.name.x.ssl.key.password=1\nlog.dirs=/more\n");
     const char *const sets[SETS_MAX] = {
         BROKER "server.properties=s.properties", PRODUCER "client.id=x",
-        TOPIC "--config preallocate=true; --topic u --config cleanup.policy=compact"};
+        TOPIC "--config preallocate=true; --topic u --config cleanup.policy=compact,delete"};
     cr_assert_eq(load(&s, sets), SIM_OK);
     cr_expect_str_eq(
         s.without_effect,
@@ -157,6 +157,7 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
         {"INVALID_UPDATE_VERSION", {BROKER "transaction.version=3"}},
         {"must not exceed replica.socket.timeout.ms", {BROKER "replica.socket.timeout.ms=100"}},
         {"INVALID_CONFIG", {TOPIC "--config min.insync.replicas=0"}},
+        {"INVALID_CONFIG", {TOPIC "--config min.cleanable.dirty.ratio=1.5"}},
         {"INVALID_RECORD", {TOPIC "--config cleanup.policy=compact"}},
         {"different numbers of replicas", {TOPIC "--replica-assignment 1:2,3"}},
         {"expected either", {TOPIC "--replica-assignment 1:2 --partitions 5"}},
@@ -256,6 +257,9 @@ Test(kafka_brokers, a_fenced_broker_gets_a_replica_only_if_its_rack_has_no_other
     "checks=[]", "duration=35s", BROKER "kafka.version=" version,                                  \
         TOPIC "--replica-assignment 1:2 --config unclean.leader.election.enable=true",             \
         "faults=[{'at': '6s', 'kill': 'b2', 'for': '12s'}, {'at': '17s', 'kill': 'b1'}]"
+#define COMPACTED(configs)                                                                         \
+    "duration=60050ms", LARGE, PRODUCER "keys=1",                                                  \
+        TOPIC "--config cleanup.policy=compact --config segment.ms=50 " configs
 #define LARGE PRODUCER "record.size=10000"
 
 Test(kafka_brokers, settings_and_commands_have_their_effects)
@@ -286,8 +290,37 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "faults=[{'at': '4s', 'kill': 'b4'}," ALTER("5s", "--replica-assignment 4:2:3") "," ALTER(
              "6s", "--replica-assignment 1:2:3") "]",
          "expect={'reassigning_partitions': 0, 'under_replicated_partitions': 0}"},
+        /* The log has 10 MB when its move begins, and grows by 100 kB/s. After a burst of 11 s at
+         * the throttle, the old records get what three followers leave of it: 100 kB/s. */
+        {"title=the throttle of a leader also counts the followers that are in sync",
+         "duration=145s", LARGE, BROKER "leader.replication.throttled.rate=400000",
+         "faults=[" ALTER("100s", "--replica-assignment 4:2:3") "]",
+         "expect={'reassigning_partitions': 1, 'ack_max': '<= 1s'}"},
+        {"title=and the move gets the rest", "duration=160s", LARGE,
+         BROKER "leader.replication.throttled.rate=400000",
+         "faults=[" ALTER("100s", "--replica-assignment 4:2:3") "]",
+         "expect={'reassigning_partitions': 0}"},
+        {"title=the throttle of a follower slows a move", "duration=160s", LARGE,
+         BROKER "follower.replication.throttled.rate=200000",
+         "faults=[" ALTER("100s", "--replica-assignment 4:2:3") "]",
+         "expect={'reassigning_partitions': 1, 'ack_max': '<= 1s'}"},
+        {"title=but counts only its own records", "duration=185s", LARGE,
+         BROKER "follower.replication.throttled.rate=200000",
+         "faults=[" ALTER("100s", "--replica-assignment 4:2:3") "]",
+         "expect={'reassigning_partitions': 0}"},
+        {"title=the cleaner keeps the last record of a key", COMPACTED(""),
+         "expect={'compacted_bytes': '10000..31000'}"},
+        {"title=but none that is younger than the least lag",
+         COMPACTED("--config min.compaction.lag.ms=20000"),
+         "expect={'compacted_bytes': '2000000..2200000'}"},
+        {"title=it waits until enough of the log is dirty",
+         COMPACTED("--config min.cleanable.dirty.ratio=0.999"),
+         "expect={'compacted_bytes': '4400000..4800000'}"},
+        {"title=or a record is older than the greatest lag",
+         COMPACTED("--config min.cleanable.dirty.ratio=1 --config max.compaction.lag.ms=5000"),
+         "expect={'compacted_bytes': '10000..31000'}"},
         {"title=a throttled reassignment ends", "duration=60s", LARGE,
-         BROKER "leader.replication.throttled.rate=200000",
+         BROKER "leader.replication.throttled.rate=400000",
          "faults=[" ALTER("30s", "--replica-assignment 4:2:3") "]",
          "expect={'reassigning_partitions': 0}"},
         {"title=retention by time empties a log, which continues at its offset after a restart",

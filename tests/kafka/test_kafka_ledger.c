@@ -92,8 +92,8 @@ static const struct sim_check_kind checks[] = {
                        .state_bytes = sizeof(struct kafka_ledger),
                        .observed = take_step,
                        .finish = kafka_ledger_finish,
-                       .figures = &kafka_unexplained_figure,
-                       .figure_count = 1},
+                       .figures = kafka_ledger_figures,
+                       .figure_count = 3},
     [CLIENTS_AGREE] = {.name = "clients_agree", .finish = kafka_history_finish}};
 
 /* The ledger takes it for a broker without replicas. */

@@ -270,6 +270,7 @@ static void take_batches(struct kafka_broker *b, struct sim_env *env, struct kaf
 {
     struct kafka_replica *r = &slot->replica;
     const bool fenced = kafka_has_rule(b->rules, KAFKA_RULE_FENCED_FETCH);
+    const uint64_t before_bytes = r->log.size_bytes;
     struct kafka_batch batch;
     /* A batch of a later epoch was read after the leader truncated its log (KAFKA-18723). */
     while (node_left(&in) > 0 && kafka_batch_read(&in, &batch) && batch.base <= r->log.leo &&
@@ -282,6 +283,14 @@ static void take_batches(struct kafka_broker *b, struct sim_env *env, struct kaf
         batch.encoded = skipped ? NULL : batch.encoded;
         if (!kafka_store(b, env, slot, &batch)) {
             break;
+        }
+    }
+    const struct kafka_partition_info *p = &b->image.partitions[r->partition];
+    if (p->adding & kafka_bit((int32_t)b->self)) {
+        const uint64_t wait_ns =
+            kafka_charge_move_in(&b->requests, env, r->log.size_bytes - before_bytes);
+        if (wait_ns > 0 && !(p->isr & kafka_bit((int32_t)b->self))) {
+            slot->fetch_after_ns = sim_add_sat(sim_monotonic_ns(env), wait_ns);
         }
     }
 }

@@ -87,11 +87,25 @@ static void use(struct kafka_quota *quota, const struct sim_env *env, uint32_t r
     quota->used_ns = sim_monotonic_ns(env);
 }
 
-void kafka_charge_move(struct kafka_requests *q, const struct sim_env *env, uint64_t size_bytes)
+void kafka_charge_move(struct kafka_requests *q, const struct sim_env *env, uint64_t size_bytes,
+                       bool in_sync)
 {
-    if (sim_setting(env, KAFKA_SET_MOVE_RATE) != KAFKA_UNLIMITED) {
+    /* Kafka forgets bytes after its window, so followers in sync cannot run up a greater debt. */
+    if (sim_setting(env, KAFKA_SET_MOVE_RATE) != KAFKA_UNLIMITED &&
+        !(in_sync && q->moves.debt_ns > 0 &&
+          overdraft_ns(&q->moves, env, KAFKA_SET_MOVE_RATE) / SIM_S >= burst_seconds(env))) {
         use(&q->moves, env, KAFKA_SET_MOVE_RATE, size_bytes);
     }
+}
+
+uint64_t kafka_charge_move_in(struct kafka_requests *q, const struct sim_env *env,
+                              uint64_t size_bytes)
+{
+    if (sim_setting(env, KAFKA_SET_MOVE_IN_RATE) == KAFKA_UNLIMITED) {
+        return 0;
+    }
+    use(&q->moves_in, env, KAFKA_SET_MOVE_IN_RATE, size_bytes);
+    return overdraft_ns(&q->moves_in, env, KAFKA_SET_MOVE_IN_RATE);
 }
 
 bool kafka_are_moves_throttled(const struct kafka_requests *q, const struct sim_env *env)

@@ -26,15 +26,21 @@ struct kafka_quota {  /* A token bucket. Full if zeroed. */
 struct kafka_requests {
     struct kafka_connection *connections; /* Two for each node: to produce, and to fetch. */
     uint32_t capacity;
-    uint32_t queued;          /* Requests in the queue. */
-    uint32_t busy;            /* I/O threads. */
-    uint64_t blocked;         /* A bit for each network thread, modulo 64. */
-    uint64_t tickets;         /* Given out so far; they order the queue. */
-    struct kafka_quota moves; /* Of the replicas that reassignments add. */
+    uint32_t queued;             /* Requests in the queue. */
+    uint32_t busy;               /* I/O threads. */
+    uint64_t blocked;            /* A bit for each network thread, modulo 64. */
+    uint64_t tickets;            /* Given out so far; they order the queue. */
+    struct kafka_quota moves;    /* Of what is sent of partitions that are being moved, */
+    struct kafka_quota moves_in; /* and of what is fetched. */
 };
 
-/* Use the quota of reassignments, leader.replication.throttled.rate. */
-void kafka_charge_move(struct kafka_requests *q, const struct sim_env *env, uint64_t size_bytes);
+/* Use the quota of reassignments, leader.replication.throttled.rate. `in_sync`: for a follower that
+ * it does not hold back. */
+void kafka_charge_move(struct kafka_requests *q, const struct sim_env *env, uint64_t size_bytes,
+                       bool in_sync);
+/* Use follower.replication.throttled.rate. Returns how long the replica must wait. */
+uint64_t kafka_charge_move_in(struct kafka_requests *q, const struct sim_env *env,
+                              uint64_t size_bytes);
 bool kafka_are_moves_throttled(const struct kafka_requests *q, const struct sim_env *env);
 /* `max_bytes` of a consumer's fetch, cut to the burst that its quota allows. */
 uint32_t kafka_fetch_limit(const struct sim_env *env, uint32_t max_bytes);

@@ -43,11 +43,15 @@ static struct kafka_fetched check_part(struct kafka_broker *b, struct sim_env *e
     return fetched;
 }
 
-/* Is the reader a new replica that leader.replication.throttled.rate applies to? */
-static bool is_moving(const struct kafka_broker *b, const struct kafka_replica *r,
-                      const struct reader *reader)
+/* leader.replication.throttled.rate applies to a partition while it gains replicas. */
+static bool is_moving(const struct kafka_broker *b, const struct kafka_replica *r)
 {
-    return ~r->isr & kafka_bit(reader->header.replica) & b->image.partitions[r->partition].adding;
+    return b->image.partitions[r->partition].adding;
+}
+
+static bool is_in_sync(const struct kafka_replica *r, const struct reader *reader)
+{
+    return r->isr & kafka_bit(reader->header.replica);
 }
 
 /* The offset below which the reader gets records. */
@@ -55,7 +59,7 @@ static int64_t readable_end(const struct kafka_broker *b, const struct sim_env *
                             const struct kafka_replica *r, const struct reader *reader)
 {
     if (reader->header.replica >= 0) {
-        return b->requests.moves.debt_ns > 0 && is_moving(b, r, reader) &&
+        return b->requests.moves.debt_ns > 0 && is_moving(b, r) && !is_in_sync(r, reader) &&
                        kafka_are_moves_throttled(&b->requests, env)
                    ? 0
                    : r->log.leo;
@@ -103,8 +107,9 @@ static bool put_batches(struct kafka_broker *b, struct sim_env *env, struct read
             env, KAFKA_TELL_SERVED,
             (uint64_t[]){r->partition, (uint64_t)offset, (uint64_t)end, reader->header.committed},
             4);
-    } else if (is_moving(b, r, reader)) {
-        kafka_charge_move(&b->requests, env, size_of(out) - size_of(&before));
+    } else if (is_moving(b, r)) {
+        kafka_charge_move(&b->requests, env, size_of(out) - size_of(&before),
+                          is_in_sync(r, reader));
     }
     return out->size > before.size;
 }

@@ -1,5 +1,7 @@
 #include "nodes/kafka/checks/clients.h"
 
+#include "nodes/kafka/checks/checks.h"
+
 #include "nodes/kafka/client/producer.h"
 #include "nodes/kafka/coordinator/groups.h"
 #include "sim/load.h"
@@ -233,6 +235,19 @@ static void joined_finish(void *state, struct sim_checker *checker)
     sim_checker_figure(checker, IDLE, idle);
 }
 
+static void list_lags(struct sim_checker *checker)
+{
+    struct kafka_ledger *l = kafka_ledger_of(checker);
+    for (uint32_t i = 0; l && i < l->shares.count; i++) {
+        const struct kafka_share *share = kafka_row(l, &l->shares, i, sizeof *share);
+        if (share->account - sim_checker_node(checker, 0) < sim_checker_nodes(checker) &&
+            share->lag != SIM_UNMEASURED) {
+            sim_checker_part(checker, "lag_by_partition",
+                             kafka_checked_name(l->checker, share->partition).text, share->lag);
+        }
+    }
+}
+
 static void skipped_finish(void *state, struct sim_checker *checker)
 {
     const struct kafka_account sum = total_of(checker);
@@ -249,6 +264,7 @@ static void skipped_finish(void *state, struct sim_checker *checker)
                        sum.polled ? sum.delay_sum_us / sum.polled * 1000 : SIM_UNMEASURED);
     sim_checker_figure(checker, PARTITION_LAG, started ? sum.partition_lag_max : SIM_UNMEASURED);
     sim_checker_figure(checker, MISSED, sum.missed);
+    list_lags(checker);
 }
 
 static void committed_finish(void *state, struct sim_checker *checker)

@@ -13,7 +13,7 @@ extern const struct sim_check_kind kafka_producer_checks[KAFKA_PRODUCER_CHECKS];
 extern const struct sim_check_kind kafka_consumer_checks[KAFKA_CONSUMER_CHECKS];
 extern const struct sim_check_kind kafka_processor_checks[KAFKA_PROCESSOR_CHECKS];
 
-extern const struct sim_figure kafka_unexplained_figure;
+extern const struct sim_figure kafka_ledger_figures[3];
 void kafka_ledger_told(void *state, struct sim_checker *checker, const struct sim_told *told);
 void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t node,
                            const void *observation);
@@ -32,8 +32,8 @@ void kafka_history_finish(void *state, struct sim_checker *checker);
      .told = kafka_ledger_told, \
      .observed = kafka_ledger_observed, \
      .finish = kafka_ledger_finish, \
-     .figures = &kafka_unexplained_figure, \
-     .figure_count = 1}, \
+     .figures = kafka_ledger_figures, \
+     .figure_count = 3}, \
     {.name = "transactions_end", \
      .summary = "No transaction hangs: every open transaction is one that its coordinator will end.", \
      .finish = kafka_hanging_finish}, \

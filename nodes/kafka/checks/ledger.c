@@ -162,9 +162,13 @@ uint64_t kafka_verdict(struct sim_checker *checker, enum kafka_anomaly anomaly)
 
 /* ---- The check as_documented --------------------------------------------------------------- */
 
-const struct sim_figure kafka_unexplained_figure = {
-    .name = "unexplained",
-    .summary = "kinds of anomalies that no setting or documented limit of Kafka explains"};
+const struct sim_figure kafka_ledger_figures[3] = {
+    {.name = "unexplained",
+     .summary = "kinds of anomalies that no setting or documented limit of Kafka explains"},
+    {.name = "compactable_bytes",
+     .summary = "bytes that producers have written to compacted topics, without replication"},
+    {.name = "compacted_bytes",
+     .summary = "what Kafka's log cleaner leaves of those bytes at the end"}};
 
 static void note_leader(struct kafka_ledger *l, struct kafka_final_log *log,
                         const struct sim_told *told)
@@ -205,7 +209,12 @@ void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t no
     struct kafka_ledger *l = state;
     const struct kafka_observation *o = observation;
     l->checker = checker;
-    if (kafka_account(l, node) && kafka_final_log(l, o->partition)) {
+    if (!kafka_account(l, node) || !kafka_final_log(l, o->partition)) {
+        return;
+    }
+    if (o->what == KAFKA_SAW_KEY) {
+        kafka_key_observed(l, o);
+    } else {
         (o->what <= KAFKA_SAW_TRANSACTION ? kafka_writes_observed : kafka_reads_observed)(l, node,
                                                                                           o);
     }
@@ -240,7 +249,11 @@ void kafka_ledger_finish(void *state, struct sim_checker *checker)
             violate(checker, anomaly, &f);
         }
     }
+    uint64_t written_bytes, kept_bytes;
+    kafka_cleaner_measure(l, &written_bytes, &kept_bytes);
     sim_checker_figure(checker, 0, unexplained);
+    sim_checker_figure(checker, 1, written_bytes);
+    sim_checker_figure(checker, 2, kept_bytes);
 }
 
 void kafka_hanging_finish(void *state, struct sim_checker *checker)

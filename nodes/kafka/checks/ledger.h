@@ -7,6 +7,7 @@
  *     final_logs.c       the logs at the end, and where each batch is in them
  *     ledger_writes.c    lost, duplicated and reordered records; torn and hanging transactions
  *     ledger_reads.c     owners of partitions, skipped records, lag
+ *     cleaner.c          the size of compacted topics
  *     history.c          the clients' view, for the checker of logs in sim/consistency/logs
  *     clients.c          the checks of producers, consumers and processors */
 #ifndef NODES_KAFKA_CHECKS_LEDGER_H
@@ -118,6 +119,7 @@ struct kafka_share {          /* A partition as a group, or a consumer without o
     uint64_t read_ns;   /* Of the last poll with records; 0: none. */
     uint64_t sent_ns;   /* Of the first batch that was sent since then; SIM_NEVER: none. */
     int64_t read_end;   /* Of all that was polled. */
+    uint64_t lag;       /* At the end; SIM_UNMEASURED without a leader. */
     const char *reason; /* Why records may be skipped. */
 };
 
@@ -134,6 +136,7 @@ struct kafka_final_log {   /* Of a partition. */
     int32_t unclean_epoch; /* and of one that was elected uncleanly; 0: none. */
     uint32_t min_isr;      /* The lowest at an acknowledgement; 0: unknown. */
     bool written;
+    uint8_t policy;        /* Whether it is compacted; see cleaner.c. */
     kafka_set skipped;     /* Replicas that retention has passed, so that they began a new log. */
     uint64_t skipped_ns;   /* When that last happened. */
     uint64_t forgotten_ns; /* One of them has led, and may not know the batches sent before this. */
@@ -178,7 +181,9 @@ enum kafka_key {
     KAFKA_KEY_DONE,
     KAFKA_KEY_NEWEST,
     KAFKA_KEY_POLLED_AT,
-    KAFKA_KEY_SEEN_ORDER
+    KAFKA_KEY_SEEN_ORDER,
+    KAFKA_KEY_RECORD_KEY,
+    KAFKA_KEY_HOLDER
 };
 
 static inline uint64_t kafka_recall(const struct kafka_ledger *l, enum kafka_key key, uint32_t a,
@@ -240,5 +245,8 @@ const char *kafka_order_reason(struct kafka_ledger *l, const struct kafka_write 
 const char *kafka_torn_reason(struct kafka_ledger *l, uint32_t node);
 void kafka_reads_observed(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o);
 void kafka_reads_judge(struct kafka_ledger *l);
+void kafka_key_observed(struct kafka_ledger *l, const struct kafka_observation *o);
+/* Of one replica of all compacted topics; SIM_UNMEASURED if there are none. Call it once. */
+void kafka_cleaner_measure(struct kafka_ledger *l, uint64_t *written_bytes, uint64_t *kept_bytes);
 
 #endif

@@ -2,6 +2,7 @@
 #include "nodes/kafka/checks/checks.h"
 #include "nodes/kafka/checks/ledger.h"
 #include "nodes/kafka/metadata/topics.h"
+#include "sim/plan/measures.h"
 
 #include <inttypes.h>
 
@@ -411,10 +412,12 @@ static void judge_share(struct kafka_ledger *l, struct kafka_share *share)
     const struct kafka_final_log *log = kafka_final_log(l, share->partition);
     const int64_t done = share->committed > 0 ? share->committed : 0;
     measure_gap(l, share, first_unread_ns(l, share, log));
+    share->lag = SIM_UNMEASURED;
     if (log->leader) {
         const int64_t stable = kafka_log_stable(&log->leader->log);
         const uint64_t lag =
             log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
+        share->lag = lag;
         account->lag += lag;
         kafka_raise(&account->partition_lag_max, lag);
         account->lag_stable += stable > done ? (uint64_t)(stable - done) : 0;

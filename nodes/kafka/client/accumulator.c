@@ -183,6 +183,13 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint32_t
         reject(p, env, batch, too_large);
     } else if (key == KAFKA_NO_KEY) {
         kafka_producer_stick(p, topic, batch, size_bytes);
+    } else {
+        sim_observe(env, p->routes.connections.brokers,
+                    &(struct kafka_observation){
+                        .what = KAFKA_SAW_KEY,
+                        .partition = kafka_partition_at(&p->routes.topics, partition),
+                        .first_value = value,
+                        .key = key});
     }
     return true;
 }

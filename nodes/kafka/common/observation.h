@@ -10,6 +10,7 @@
 enum kafka_observed {
     KAFKA_SAW_DELETION, /* By brokers. batch: retention has deleted a copy. */
     /* By producers, all with `client`: */
+    KAFKA_SAW_KEY,         /* A send() with a key: partition, first_value, key. */
     KAFKA_SAW_BATCH,       /* The send() of its first record: partition. */
     KAFKA_SAW_SEND,        /* The first attempt: batch, count, traits, waited_ns, spread_ns. */
     KAFKA_SAW_RESULT,      /* batch, count, error, offset, broker, leader_epoch, waited_ns */
@@ -78,6 +79,7 @@ struct kafka_observation {
     uint64_t group; /* Hash of the group.id; 0: none. */
     union {
         uint64_t member;
+        uint64_t key;
         uint64_t spread_ns; /* From a batch's first record to its last. */
         const char *topics; /* The text of a setting. */
     };

@@ -189,14 +189,32 @@ static void warn_of_configs(const struct cluster *c, const struct kafka_topic *t
          "unclean.leader.election.enable",
          "before Kafka 3.9, a KRaft controller ignores this setting"},
         {kafka_topic_get(topic, KAFKA_CONFIG_COMPACT, false), "topics",
-         "the model does not compact logs, so a compacted topic is larger and takes longer to "
-         "read or move than in Kafka"},
+         "compacted_bytes is what Kafka keeps of a compacted topic, but the model's disks, "
+         "consumers and new replicas get every record"},
     };
     for (uint32_t i = 0; i < sizeof warnings / sizeof *warnings; i++) {
         if (warnings[i].applies && !(*warned >> i & 1)) {
             *warned |= 1u << i;
             review->warn(review, warnings[i].setting, warnings[i].message);
         }
+    }
+}
+
+/* From about this many partitions on, their names outweigh the rest of an idle fetch. */
+static void warn_of_full_fetches(const struct sim_plan *plan, uint32_t brokers, uint64_t partitions,
+                                 struct sim_review *review)
+{
+    enum { PARTITIONS_MIN = 100, FETCH_SESSIONS_SINCE = 101 /* KIP-227 */ };
+    const struct sim_plan_node *nodes = sim_group_node(plan, brokers);
+    bool spans_zones = false;
+    for (uint32_t i = 0; i < plan->groups[brokers].node_count; i++) {
+        spans_zones |= nodes[i].zone != nodes->zone;
+    }
+    if (spans_zones && partitions >= PARTITIONS_MIN &&
+        kafka_release(nodes->settings[KAFKA_SET_VERSION].low) >= FETCH_SESSIONS_SINCE) {
+        review->warn(review, "topics",
+                     "the model has no fetch sessions, so with this many partitions the traffic "
+                     "between zones, and its cost, are higher than in Kafka");
     }
 }
 
@@ -209,6 +227,7 @@ static void other_config(void *context, const char *key)
 void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     struct cluster c = {0};
+    uint32_t brokers = 0;
     for (uint32_t g = 0; g < plan->group_count; g++) {
         if (sim_group_node(plan, g)->kind == &kafka_broker_kind &&
             cluster_of(plan, g).controller == sim_group_node(plan, group)) {
@@ -218,6 +237,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
                              "controllers; use one group, with \"zones\" or \"start\"");
             }
             c = cluster_of(plan, g);
+            brokers = g;
         }
     }
     if (!kafka_ids_parse(ids_of(plan, sim_group_node(plan, group))).valid) {
@@ -231,6 +251,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
         review_size(&c, review);
     }
     uint32_t warned = 0;
+    uint64_t partitions = 0;
     for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
         struct kafka_topic_reader reader = {.text = topics_at(&c, step),
                                             .ids = ids_of(plan, c.controller),
@@ -240,10 +261,14 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
         while (kafka_topic_next(&reader, &order)) {
             review_order(&c, &order, step, review);
             warn_of_configs(&c, &order.topic, &warned, review);
+            partitions += order.alters ? 0 : order.topic.partitions;
         }
         if (reader.error[0]) {
             kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);
         }
+    }
+    if (c.plan) {
+        warn_of_full_fetches(plan, brokers, partitions, review);
     }
 }
 

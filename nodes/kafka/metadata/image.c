@@ -41,6 +41,11 @@ void kafka_record_migration(struct kafka_out *out, enum kafka_migration_phase ph
     kafka_put32(out, (int32_t)phase);
 }
 
+static bool is_recorded(const struct kafka_topic *topic, uint32_t config)
+{
+    return config < KAFKA_CONFIG_DIRTY_RATIO || (topic->own >> config & 1);
+}
+
 void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kafka_topic *topic)
 {
     kafka_put32(out, KAFKA_RECORD_TOPIC);
@@ -53,7 +58,9 @@ void kafka_record_topic(struct kafka_out *out, uint32_t number, const struct kaf
     kafka_put32(out, topic->unclean);
     kafka_put32(out, (int32_t)topic->own);
     for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
-        kafka_put64(out, topic->configs[i]);
+        if (is_recorded(topic, i)) {
+            kafka_put64(out, topic->configs[i]);
+        }
     }
 }
 
@@ -113,7 +120,7 @@ static void apply_topic(struct kafka_image *image, struct sim_env *env, uint32_t
     topic->unclean = kafka_take32(in) != 0;
     topic->own = (uint32_t)kafka_take32(in);
     for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
-        topic->configs[i] = kafka_take64(in);
+        topic->configs[i] = is_recorded(topic, i) ? kafka_take64(in) : 0;
     }
     image->topic_count = number >= image->topic_count ? number + 1 : image->topic_count;
 }

@@ -51,6 +51,9 @@ enum kafka_topic_config {
     KAFKA_CONFIG_FLUSH_MESSAGES,
     KAFKA_CONFIG_FLUSH_MS,
     KAFKA_CONFIG_MESSAGE_BYTES,
+    KAFKA_CONFIG_DIRTY_RATIO, /* In ppm. From here on, a record has only those that are set. */
+    KAFKA_CONFIG_MIN_COMPACTION_LAG,
+    KAFKA_CONFIG_MAX_COMPACTION_LAG,
     KAFKA_TOPIC_CONFIGS
 };
 
@@ -132,7 +135,7 @@ enum kafka_record {
     KAFKA_RECORD_MIGRATION, /* ZkMigrationState */
 };
 
-#define KAFKA_RECORD_BYTES 384 /* At most. */
+#define KAFKA_RECORD_BYTES 400 /* At most. */
 
 void kafka_image_init(struct kafka_image *image);
 void kafka_image_release(struct kafka_image *image, struct sim_env *env);

@@ -123,6 +123,9 @@ static const struct config {
     [KAFKA_CONFIG_FLUSH_MESSAGES] = {"flush.messages", 1, {0}},
     [KAFKA_CONFIG_FLUSH_MS] = {"flush.ms", 0, {0}},
     [KAFKA_CONFIG_MESSAGE_BYTES] = {"max.message.bytes", 0, {0}},
+    [KAFKA_CONFIG_DIRTY_RATIO] = {"min.cleanable.dirty.ratio", 0, {0}},
+    [KAFKA_CONFIG_MIN_COMPACTION_LAG] = {"min.compaction.lag.ms", 0, {0}},
+    [KAFKA_CONFIG_MAX_COMPACTION_LAG] = {"max.compaction.lag.ms", 1, {0}},
 };
 
 void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, char *text,
@@ -131,18 +134,49 @@ void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, c
     const struct config *c = &configs[config];
     if (c->words[0]) {
         (void)snprintf(text, size_bytes, "%s=%s", c->name, c->words[topic->configs[config] != 0]);
+    } else if (config == KAFKA_CONFIG_DIRTY_RATIO) {
+        const int ppm = (int)topic->configs[config];
+        (void)snprintf(text, size_bytes, "%s=%d.%06d", c->name, ppm / 1000000, ppm % 1000000);
     } else {
         (void)snprintf(text, size_bytes, "%s=%lld", c->name, (long long)topic->configs[config]);
     }
 }
 
+/* A Java double from 0 to 1, such as 0.01 or 1.0E-4, in ppm; INT64_MIN if the word is none. */
+static int64_t ratio_of(struct word word)
+{
+    struct word exponent = word;
+    struct word fraction = split(&exponent, memchr(word.at, 'e', word.length) ? 'e' : 'E');
+    const struct word whole = split(&fraction, '.');
+    const int64_t units = whole.length ? number_of(whole) : 0;
+    const int64_t shift = exponent.length == 0 ? 0
+                          : *exponent.at == '-'
+                              ? number_of((struct word){exponent.at + 1, exponent.length - 1})
+                              : -1;
+    if (whole.length + fraction.length == 0 || units < 0 || units > 9 || shift < 0 ||
+        (fraction.length > 0 && number_of(fraction) < 0)) {
+        return INT64_MIN;
+    }
+    int64_t ppm = units;
+    for (size_t i = 0; i < 6; i++) {
+        ppm = 10 * ppm + (i < fraction.length ? fraction.at[i] - '0' : 0);
+    }
+    for (int64_t i = 0; i < shift && ppm > 0; i++) {
+        ppm /= 10;
+    }
+    return ppm <= 1000000 ? ppm : INT64_MIN;
+}
+
 static int64_t value_of(const struct config *config, struct word value)
 {
+    if (config == &configs[KAFKA_CONFIG_DIRTY_RATIO]) {
+        return ratio_of(value);
+    }
     if (!config->words[0]) {
         return number_of(value);
     }
     if (is(value, "compact,delete") || is(value, "delete,compact")) {
-        value = (struct word){"delete", 6}; /* Nothing is compacted here. */
+        value = (struct word){"delete", 6}; /* Only its retention is modelled. */
     }
     return spells(value, config->words[0]) ? 0 : spells(value, config->words[1]) ? 1 : INT64_MIN;
 }
@@ -159,8 +193,8 @@ static void read_config(struct kafka_topic_reader *reader, struct word pair,
             if (order->topic.configs[i] < configs[i].minimum) {
                 fail(reader, "INVALID_CONFIG: expected a value that this config allows", pair);
             }
-            if (i != KAFKA_CONFIG_COMPACT || is(value, "delete")) {
-                return; /* Compaction itself is not modelled, which is reported below. */
+            if (i != KAFKA_CONFIG_COMPACT || !memchr(value.at, ',', value.length)) {
+                return; /* Both policies together are not modelled, which is reported below. */
             }
         }
     }
