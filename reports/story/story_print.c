@@ -437,7 +437,7 @@ void story_print(const struct story *story, const struct sim_world *world, bool 
     print_notes(world, &metrics, stream);
     fputs("\n", stream);
     print_lines(story, world, verbose, stream);
-    fprintf(stream, "Measures over %s of simulated time\n",
+    fprintf(stream, "Measures over %s of virtual time\n",
             story_time(sim_world_now_ns(world), text));
     print_operations(&metrics, sim_world_now_ns(world), stream);
     print_others(&metrics, stream);
