@@ -64,8 +64,7 @@ static void make_cluster(struct cluster *c, const struct scenario *scenario)
 static void fuzz_plan(const char *text)
 {
     static struct runbook runbook;
-    static struct sim_value settings[KAFKA_SET_COUNT] = {[KAFKA_SET_CONTROLLERS] = {-1, -1}};
-    static struct sim_plan_node node = {.settings = settings};
+    static struct sim_plan_node node = {.settings = {[KAFKA_SET_CONTROLLERS] = {-1, -1}}};
     static struct sim_plan_group group = {.node_count = 1};
     static const struct scenario scenario = {.plan = {.nodes = &node, .groups = &group}};
     char *first = strdup(text), *rest = first;

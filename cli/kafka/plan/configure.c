@@ -1,5 +1,4 @@
 /* The steps that change settings, and upgrade. */
-#define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/plan/change.h"
 
 #include <stdlib.h>

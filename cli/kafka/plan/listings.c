@@ -1,6 +1,5 @@
 /* The JSON of kafka-reassign-partitions.sh (ReassignPartitionsCommand) and kafka-log-dirs.sh
  * (LogDirsCommand), with or without the sentences that the tools print around it. */
-#define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/plan/change.h"
 
 #include <stdlib.h>
@@ -50,15 +49,15 @@ static cJSON *read_objects(struct survey *s, const char *file, const char *given
     char *yaml; /* A sequence, in which the objects keep their lines. */
     size_t size;
     FILE *stream = cluster_text(&yaml, &size);
-    fputc('[', stream);
+    (void)fputc('[', stream);
     for (char *start; (start = object_start(from)); text = from) {
         for (; text < start; text++) {
             (void)fputs(*text == '\n' ? "\n" : "", stream);
         }
         from = object_end(start);
-        fprintf(stream, "%.*s,", (int)(from - start), start);
+        (void)fprintf(stream, "%.*s,", (int)(from - start), start);
     }
-    fputc(']', stream);
+    (void)fputc(']', stream);
     (void)fclose(stream);
     const cJSON *documents = yaml_tree_read(s, file, survey_own(s, yaml));
     if (!documents) {
@@ -138,7 +137,7 @@ bool listing_read_moves(const struct cluster *c, const char *file, const char *t
     bool *listed = cluster_alloc(c->partition_count, sizeof *listed);
     const cJSON *objects = read_objects(&s, file, text, PROPOSED);
     const cJSON *list = objects ? yaml_tree_get(objects->child, "partitions") : NULL;
-    const cJSON *first = cJSON_IsArray(list) && !objects->child->next ? list->child : NULL;
+    const cJSON *first = list && cJSON_IsArray(list) && !objects->child->next ? list->child : NULL;
     bool good = first != NULL;
     if (objects && !good) {
         errors_in(file, 0,

@@ -1,5 +1,4 @@
 /* The steps that add a broker, drain brokers, and apply a reassignment. */
-#define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/plan/change.h"
 
 #include <stdlib.h>
@@ -230,7 +229,7 @@ static char *beside(const char *runbook, const char *name)
     char *path;
     size_t size;
     FILE *stream = cluster_text(&path, &size);
-    fprintf(stream, "%.*s%s", slash ? (int)(slash + 1 - runbook) : 0, runbook, name);
+    (void)fprintf(stream, "%.*s%s", slash ? (int)(slash + 1 - runbook) : 0, runbook, name);
     (void)fclose(stream);
     return path;
 }
