@@ -108,7 +108,8 @@ void change_cost_init(struct change_cost *cost, const struct change *change,
     }
     add_writes(&t, before);
     const bool has_quorum = !cluster_harm(before).no_quorum;
-    for (const struct change_move *m = change->moves; m < change->moves + change->move_count; m++) {
+    for (uint32_t n = 0; n < change->move_count; n++) {
+        const struct change_move *m = &change->moves[n];
         const struct kafka_partition_info *old = &before->partitions[m->partition].info;
         const struct kafka_partition_info *now = &after->partitions[m->partition].info;
         const kafka_set added = m->target.set & ~kafka_partition_replicas(old);
@@ -219,7 +220,8 @@ static cJSON *reassignment_json(const struct change *change, const struct cluste
     cJSON *json = cJSON_CreateObject();
     cJSON_AddNumberToObject(json, "version", 1);
     cJSON *list = cJSON_AddArrayToObject(json, "partitions");
-    for (const struct change_move *m = change->moves; m < change->moves + change->move_count; m++) {
+    for (uint32_t n = 0; n < change->move_count; n++) {
+        const struct change_move *m = &change->moves[n];
         const struct cluster_partition *p = &c->partitions[m->partition];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddItemToArray(list, item);
