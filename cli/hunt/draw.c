@@ -225,7 +225,7 @@ static void draw_machines(struct draw *d)
     }
     if (!states(d, "links") && !states(d, "regions")) {
         cJSON *rule = cJSON_CreateObject();
-        const uint64_t high_ns = draw_on_log_scale(d, t / 256, t / 16);
+        const uint64_t high_ns = draw_on_log_scale(d, t / 1024, t / 16);
         tree_set(rule, "latency", tree_range(high_ns / DRAW_ONE_OF(d, 1, 2, 2, 10, 10), high_ns));
         add_link(d, rule);
     }
@@ -237,8 +237,8 @@ static void draw_machines(struct draw *d)
     }
     for (uint32_t g = 0; !states(d, "hosts") && g < d->plan->group_count; g++) {
         cJSON *group = group_of(d, g);
-        if (draw_percent(d, 50) && !tree_get(tree_get(tree_get(group, "host"), "disk"), "sync")) {
-            const uint64_t high_ns = draw_on_log_scale(d, t / 128, t / 8);
+        if (draw_percent(d, 75) && !tree_get(tree_get(tree_get(group, "host"), "disk"), "sync")) {
+            const uint64_t high_ns = draw_on_log_scale(d, t / 128, t / 4);
             tree_set(tree_object(tree_object(group, "host"), "disk"), "sync",
                      tree_range(high_ns / 10, high_ns));
         }

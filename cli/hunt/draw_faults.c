@@ -163,8 +163,12 @@ static void draw_repeating(struct draw *d, struct menu *m, const struct family *
         const uint64_t times = (end_ns - m->begin_ns) / m->every_ns + 1;
         (void)cJSON_AddNumberToObject(fault, "times", (double)times);
     }
+    /* A fault that is tied to a call strikes one node, so most power cuts of a whole group are not.
+     */
+    const char *crashed = tree_text(fault, "crash");
+    const bool is_blackout = crashed && strcmp(crashed, d->plan->groups[family->group].name) == 0;
     const bool stops =
-        tree_get(fault, "crash") || tree_get(fault, "kill") || tree_get(fault, "starve");
+        (crashed && !is_blackout) || tree_get(fault, "kill") || tree_get(fault, "starve");
     if (!ends && draw_percent(d, stops ? 60 : 25)) {
         draw_trigger(d, family->group, fault);
     }

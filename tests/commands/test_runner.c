@@ -123,7 +123,8 @@ Test(runner, compares_causes_by_their_words)
     } pairs[] = {
         {"no entry 9", "no entry 1234", true},          {"no entry 9", "no entry", false},
         {"no entry 9 of 3", "no entry 10 of x", false}, {"x (log.c:12)", "x (log.c:12)", true},
-        {"x (log.c:12)", "x (log.c:13)", false},        {"x (log.c:12)", "x (log.c:123)", false}};
+        {"x (log.c:12)", "x (log.c:13)", false},        {"x (log.c:12)", "x (log.c:123)", false},
+        {"n does not start", "n3 does not start", true}};
     for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
         cr_expect_eq(outcome_same_crash(pairs[i].a, pairs[i].b), pairs[i].same, "%s, %s",
                      pairs[i].a, pairs[i].b);

@@ -43,7 +43,7 @@ static bool is_digit(char c)
 bool outcome_same_crash(const char *a, const char *b)
 {
     for (char before = ' ';; before = *a++, b++) {
-        if (is_digit(*a) && is_digit(*b) && !is_digit(before) && before != ':') {
+        if ((is_digit(*a) || is_digit(*b)) && !is_digit(before) && before != ':') {
             a += strspn(a, digits);
             b += strspn(b, digits);
         }
