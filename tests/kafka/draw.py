@@ -28,8 +28,10 @@ class Dice:
         return {key: self.pick(*values) for key, values in settings.items() if self.pick(0, 0, 1)}
 
 
-def producer(dice: Dice) -> Json:
-    config: Json = {**BOOTSTRAP, "throughput": dice.pick(10, 20, 40), "keys": dice.pick(0, 1000)}
+def producer(dice: Dice, partitions: int) -> Json:
+    """Without keys, chance would decide which partition is in use at a fault, and one run would say little."""
+    config: Json = {**BOOTSTRAP, "throughput": dice.pick(10, 20, 40),
+                    "keys": max(dice.pick(0, 1000), 1000 * (partitions > 1))}
     style = dice.pick("default", "default", "acks=1", "plain", "transactions", "librdkafka")
     if style == "librdkafka":
         return config | {"client.library": "librdkafka"} | dice.some(
@@ -81,7 +83,8 @@ def fault(dice: Dice, at_s: int, brokers: int, grouped: bool) -> list[Json]:
 def draw(number: int) -> Json:
     dice = Dice(number)
     brokers, replicas = dice.pick((2, 2), (3, 2), (3, 3), (3, 3), (4, 3))
-    topic = (f"--topic orders --partitions {dice.pick(1, 2, 4)} --replication-factor {replicas} "
+    partitions = dice.pick(1, 2, 4)
+    topic = (f"--topic orders --partitions {partitions} --replication-factor {replicas} "
              f"--config min.insync.replicas={dice.pick(1, 2)}")
     settings = dice.some({"replica.lag.time.max.ms": (4000, 10000), "broker.session.timeout.ms": (5000,),
                           "unclean.leader.election.enable": (True,),
@@ -95,7 +98,7 @@ def draw(number: int) -> Json:
         {"kind": "kafka_broker", "name": "broker", "count": brokers,
          "config": {"controller.quorum.bootstrap.servers": "controller", "kafka.version": "kraft-4.1",
                     **settings}},
-        {"kind": "kafka_producer", "name": "producer", "config": producer(dice)}]
+        {"kind": "kafka_producer", "name": "producer", "config": producer(dice, partitions)}]
     if dice.pick(0, 1):
         nodes.append(consumers(dice))
     faults, at_s = [], 14

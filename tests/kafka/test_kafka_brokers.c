@@ -14,7 +14,7 @@
     "checks=[]", TOPIC "--config flush.ms=500", BROKER "log.initial.task.delay.ms=5000",           \
         "faults=[{'at': '9s', 'crash': 'b1'}]"
 #define RD PRODUCER "client.library=librdkafka"
-#define SETS_MAX 8
+#define SETS_MAX 10
 
 enum { CONTROLLERS, BROKERS, PRODUCERS };
 
@@ -367,7 +367,7 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "expect={'unclean_elections': 1}"},
         {"title=librdkafka fails records when its queue is full", "checks=[]", TOPIC,
          PRODUCER "queue.buffering.max.messages=10", "faults=[{'at': '6s', 'kill': 'b1'}]",
-         "expect={'given_up': '50..60'}"},
+         "expect={'given_up': '30..35'}"}, /* 40 are due after the kill, and 10 of them wait. */
         {"title=it spends no retry on a broker that is not the leader", RD, PRODUCER "retries=0",
          MOVES, "expect={'given_up': 0}"},
         {"title=which the Java client does", PRODUCER "retries=0", MOVES,
@@ -401,7 +401,8 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          BROKER "log.retention.check.interval.ms=100",
          "faults=[{'at': '6s', 'partition': {'shape': 'one_way', 'of': 'b1', 'from': 'p'}, 'for': "
          "'3s'}, {'at': '8s', 'kill': 'b1', 'for': '1s'}]",
-         PRODUCER "request.timeout.ms=5000",
+         PRODUCER "request.timeout.ms=5000", "nodes[3].config.retry.backoff.max.ms=100",
+         "nodes[3].config.reconnect.backoff.max.ms=50", /* Else retention may be faster. */
          "expect={'clients_agree': 'holds', 'processed': '>= 290', 'acked_kept': 'holds'}"},
         {"title=added partitions have the replicas and the later configs of their topic",
          "duration=20s", CONSUMER, PRODUCER "keys=100", PRODUCER "metadata.max.age.ms=500",

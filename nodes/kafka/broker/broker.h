@@ -160,6 +160,7 @@ struct kafka_broker {
     uint32_t controller;    /* Place of the active one, as far as known. */
     int32_t quorum_epoch;   /* Of that one. */
     bool runs;              /* Its JVM has started. */
+    bool follows_early;     /* It is starting, but has taken its roles as a follower. */
     bool listens;           /* It has been unfenced. */
     bool told_to_wait;      /* In this controlled shutdown, the controller has answered before. */
     uint64_t recovered_ns;  /* When its logs are recovered; 0: it has not begun. */
@@ -239,6 +240,8 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env);
 bool kafka_is_own_answer(const struct kafka_broker *b, struct node_in *in);
 void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+/* The first call begins the recovery of the logs. */
+bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env);
 void kafka_shut_down(struct kafka_broker *b, struct sim_env *env);
 void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_info. */

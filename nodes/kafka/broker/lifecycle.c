@@ -82,12 +82,18 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
     beat_after(b, env, kafka_ms(env, KAFKA_SET_HEARTBEAT)); /* If this one fails. */
 }
 
+bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    b->recovered_ns = b->recovered_ns ? b->recovered_ns : now_ns + kafka_recovery_ns(b, env);
+    return now_ns >= b->recovered_ns;
+}
+
 /* It has the metadata. Its heartbeats ask to stay fenced until it has recovered its logs. */
 static void recover(struct kafka_broker *b, struct sim_env *env)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
-    b->recovered_ns = b->recovered_ns ? b->recovered_ns : now_ns + kafka_recovery_ns(b, env);
-    if (now_ns >= b->recovered_ns) {
+    if (kafka_has_recovered(b, env)) {
         b->state = KAFKA_FENCED;
         kafka_take_roles(b, env);
         kafka_heartbeat(b, env);

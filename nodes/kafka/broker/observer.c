@@ -116,6 +116,9 @@ void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t parti
         kafka_delete_replica(b, env, partition);
         return;
     }
+    if (b->follows_early && b->state == KAFKA_STARTING && info->leader == (int32_t)b->self) {
+        return; /* Nobody can connect to it yet. */
+    }
     struct kafka_slot *slot = kafka_open_slot(b, env, partition);
     if (!slot) {
         return;
@@ -202,7 +205,7 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
             b->observed = record.offset + 1;
             b->observed_epoch = record.epoch;
         }
-        if (b->state == KAFKA_STARTING) {
+        if (b->state == KAFKA_STARTING && !b->follows_early) {
             continue; /* Roles change only once the initial metadata is complete. */
         }
         if (change.record == KAFKA_RECORD_PARTITION &&
@@ -276,6 +279,12 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
             return;
         }
         take_records(b, env, &in);
+        if (b->state == KAFKA_STARTING && b->epoch < 0 && !b->follows_early && !is_snapshot &&
+            answer.hw > 0 && b->observed >= answer.hw &&
+            kafka_has_rule(b->rules, KAFKA_RULE_EARLY_FOLLOWER) && kafka_has_recovered(b, env)) {
+            b->follows_early = true;
+            kafka_take_roles(b, env);
+        }
         ask(b, env,
             answer.needs_snapshot && !is_snapshot ? KAFKA_FETCH_SNAPSHOT : KAFKA_FETCH_METADATA);
     }

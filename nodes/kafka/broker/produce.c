@@ -4,14 +4,16 @@
  *     Produce          number 4 | acks 4 | timeout ms 4 | transactional id 8 (0: none) |
  *                      its Java hash 4 | (partition 4 | batch)...
  *     ProduceResponse  number 4 | throttle ms 4 |
- *                      (partition 4 | error 4 | leader epoch 4 | base offset 8)...
+ *                      (partition 4 | error 4 | leader epoch 4 | base offset 8 | leader 4)...
  *
  * The leader epoch is that of the acknowledgement, so only a later leader can lose the batch.
+ * NOT_LEADER_OR_FOLLOWER comes with the current leader and its epoch (KIP-951); else the leader is
+ * -1. The answer to WriteTxnMarkers has no throttle time and no leaders.
  * With acks=0 there is an answer only after an error, and it has no partitions: it stands for the
  * connection that Kafka closes then. */
 #include "nodes/kafka/broker/broker.h"
 
-#define PART_BYTES 20
+#define PART_BYTES 24
 
 static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
                    int32_t number, const struct kafka_produced *parts, uint32_t count)
@@ -29,8 +31,17 @@ static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, u
     for (uint32_t i = 0; i < count; i++) {
         kafka_put32(&out, (int32_t)parts[i].partition);
         kafka_put32(&out, parts[i].error);
-        kafka_put32(&out, parts[i].epoch);
+        const struct kafka_partition_info *now =
+            message == KAFKA_PRODUCE && parts[i].error == KAFKA_NOT_LEADER_OR_FOLLOWER &&
+                    parts[i].partition < b->image.partition_count &&
+                    kafka_has_rule(b->rules, KAFKA_RULE_RETRY_AT_NEW_LEADER)
+                ? &b->image.partitions[parts[i].partition]
+                : NULL;
+        kafka_put32(&out, now ? now->leader_epoch : parts[i].epoch);
         kafka_put64(&out, parts[i].base);
+        if (message == KAFKA_PRODUCE) {
+            kafka_put32(&out, now ? now->leader : -1);
+        }
         if (parts[i].error && message == KAFKA_PRODUCE) {
             sim_tell(env, KAFKA_TELL_REFUSED, (uint64_t[]){(uint64_t)parts[i].error}, 1);
         }

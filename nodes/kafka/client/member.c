@@ -232,7 +232,8 @@ static void take_error(struct kafka_consumer *c, struct sim_env *env, int error)
     case KAFKA_FENCED_MEMBER_EPOCH:
         sim_log(env, "loses its partitions: %s", kafka_error_name(error));
         lose_all(c, env);
-        m->id = error == KAFKA_UNKNOWN_MEMBER_ID ? 0 : m->id;
+        /* Under KIP-848 a member keeps its id for the life of its process (KIP-1082). */
+        m->id = error == KAFKA_UNKNOWN_MEMBER_ID && !m->reconciles ? 0 : m->id;
         break;
     default:
         kafka_consumer_fail(c, env, kafka_error_name(error));

@@ -256,7 +256,13 @@ bool kafka_producer_take_answer(struct kafka_producer *p, struct sim_env *env,
         const int error = kafka_take32(&in);
         const int32_t leader_epoch = kafka_take32(&in);
         const int64_t offset = kafka_take64(&in);
+        const int32_t leader = kafka_take32(&in);
         struct kafka_pending *batch = carried(p, partition, number);
+        if (batch && leader >= 0 && leader < (int32_t)p->routes.connections.count &&
+            leader_epoch > p->routes.list[partition].epoch && !is_librdkafka(p) &&
+            has_rule(p, KAFKA_RULE_RETRY_AT_NEW_LEADER)) {
+            p->routes.list[partition] = (struct kafka_route){leader, leader_epoch};
+        }
         if (batch) {
             batch->offset = error ? -1 : offset;
             batch->route.epoch = error ? batch->route.epoch : leader_epoch;

@@ -292,4 +292,8 @@ void kafka_quorum_boot(struct kafka_quorum *q, struct sim_env *env,
         /* It may have lost records that it once showed to others in this epoch (KAFKA-10527). */
         kafka_quorum_resign(q, env);
     }
+    /* The only voter does not wait for a time-out (KafkaRaftClient.initialize). */
+    if (q->voters.places == kafka_bit((int32_t)q->self) && q->role != KAFKA_QUORUM_LEADER) {
+        kafka_quorum_campaign(q, env);
+    }
 }

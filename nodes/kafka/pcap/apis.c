@@ -32,7 +32,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
         {.id = {0, 8, false},
          .request = {PRODUCE " ( 4:partition batch:records )",
                      "name:hash i16:acks i32:timeout [topics index:partition batches:records ]"},
-         .response = {"4:number 4:throttle ( 4:partition 4:error 4:epoch 8:offset )",
+         .response = {"4:number 4:throttle ( 4:partition 4:error 4:epoch 8:offset 4:leader )",
                       "[topics index:partition i16:error i64:offset i64:-1 i64:-1 count:0 null ] "
                       "i32:throttle"}},
     [KAFKA_FETCH] =

@@ -1,6 +1,7 @@
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +51,11 @@ final class Server {
                 words.addAll(feature.isEmpty() ? List.of() : List.of("--feature", feature));
             }
             StorageTool.execute(words.toArray(String[]::new), System.err);
+            for (File file : LOGS.listFiles(File::isFile)) { // The tool leaves this to Linux, in 30 s.
+                try (FileChannel channel = FileChannel.open(file.toPath())) {
+                    channel.force(true);
+                }
+            }
         }
         return settings;
     }
