@@ -128,8 +128,9 @@ static void print_summary(const struct cluster *c)
     for (uint32_t i = 0; i < c->partition_count; i++) {
         counts[c->partitions[i].initial]++;
     }
-    printf("%u partitions of %u topics on %u brokers, version %s", c->partition_count,
-           c->topic_count, c->broker_count,
+    printf("%u partition%s of %u topic%s on %u broker%s, version %s", c->partition_count,
+           SIM_PLURAL(c->partition_count), c->topic_count, SIM_PLURAL(c->topic_count),
+           c->broker_count, SIM_PLURAL(c->broker_count),
            kafka_versions[cluster_controller(c)->settings[KAFKA_SET_VERSION].low]);
     if (counts[CLUSTER_SERVES] < c->partition_count) {
         printf("; at present %u have no leader, and %u refuse writes", counts[CLUSTER_OFFLINE],
@@ -152,14 +153,25 @@ static const char *assumptions_of(const struct cluster *c)
                                                                         : NULL;
 }
 
+/* So many lost brokers can stop __consumer_offsets; 0: the cluster has that topic, so it is judged.
+ */
+static int fatal_for_groups(const struct cluster *c)
+{
+    const struct sim_value *settings = cluster_controller(c)->settings;
+    const int64_t spare =
+        settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low - settings[KAFKA_CONTROLLER_MIN_ISR].low;
+    return cluster_topic(c, kafka_own_topics[KAFKA_OFFSETS_TOPIC]) ? 0
+           : spare > 0                                             ? (int)spare + 1
+                                                                   : 1;
+}
+
 /* What the results leave out, and the guesses that they rest on. */
 static void print_reservations(const struct cluster *c)
 {
-    const struct sim_plan_node *controller = cluster_controller(c);
-    const int64_t replicas = controller->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low;
-    const int64_t spare = replicas - controller->settings[KAFKA_CONTROLLER_MIN_ISR].low;
-    const int fatal = spare > 0 ? (int)spare + 1 : 1;
-    if (!cluster_topic(c, kafka_own_topics[KAFKA_OFFSETS_TOPIC])) {
+    const int64_t replicas =
+        cluster_controller(c)->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low;
+    const int fatal = fatal_for_groups(c);
+    if (fatal > 0) {
         printf(
             "\nThe topic __consumer_offsets is not among these, so it was not judged. With "
             "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups.\n",
@@ -311,6 +323,7 @@ static bool load_changed(struct cluster *c, struct scenario *scenario, const cha
 
 struct plan_options { /* The texts may be NULL. */
     uint64_t rate;
+    bool has_rate;
     const char *log_dirs, *partition_size, *record_size, *bandwidth;
 };
 
@@ -353,6 +366,7 @@ static bool plan(struct cluster *c, const char *file, const struct plan_options 
                                 .record_bytes = 1000,
                                 .bandwidth = 125000000,
                                 .usual_bytes = 1000000000,
+                                .knows_rate = given->has_rate,
                                 .knows_record_bytes = given->record_size,
                                 .knows_bandwidth = given->bandwidth,
                                 .knows_usual_bytes = given->partition_size};
@@ -387,7 +401,7 @@ static int examine(int argc, char **argv, bool plans)
     const char *fail_on = NULL;
     bool all = false, json = false, gates[GATES] = {false};
     const struct option_row options[] = {
-        {"rate", OPTION_U64, &given.rate, NULL},
+        {"rate", OPTION_U64, &given.rate, &given.has_rate},
         {"log-dirs", OPTION_TEXT, &given.log_dirs, NULL},
         {"partition-size", OPTION_TEXT, &given.partition_size, NULL},
         {"record-size", OPTION_TEXT, &given.record_size, NULL},
@@ -413,10 +427,14 @@ static int examine(int argc, char **argv, bool plans)
     } else if (good) {
         cluster_what_if(&c, all, &findings);
     }
+    if (good && fatal_for_groups(&c) == 1) {
+        SIM_APPEND(findings.assumptions, "No consumer group is assumed to run, because "
+                                         "__consumer_offsets has no replica to spare.\n");
+    }
     if (good && json) {
         good = print_json(&c, &findings);
     } else if (good) {
-        cluster_print_assumptions("\nThe figures of the moves rest on these assumptions:",
+        cluster_print_assumptions("\nThe results rest on these assumptions:",
                                   *findings.assumptions ? findings.assumptions : NULL);
         print_reservations(&c);
     }

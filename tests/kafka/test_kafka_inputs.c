@@ -363,3 +363,13 @@ Test(kafka_inputs, counts_members_over_all_topics_and_keeps_clients_out_of_the_r
     EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", "No order");
     cr_expect_null(strstr(output, "b-0"), "%s", output);
 }
+
+Test(kafka_inputs, splits_several_assignments_on_a_line)
+{
+    write_file("given",
+               "export KAFKA_NODE_ID=1 KAFKA_BROKER_RACK=a KAFKA_SSL_KEY_PASSWORD=hunter2\n"
+               "ENV KAFKA_OPTS=\"-Da=1 B=2\" KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE=true\n");
+    cr_assert_eq(fallacy(GIVEN), 0, "%s", output);
+    cr_expect(has("\"unclean.leader.election.enable\": true"));
+    cr_expect(!has("hunter2"));
+}

@@ -180,3 +180,48 @@ Test(kafka_runbooks, names_the_cause_and_the_remedy_of_a_bad_step)
     EXPECT_EXIT(2, PLAN " --bandwidth 5", "--bandwidth 5: expected");
     EXPECT_EXIT(2, "kafka import " K33 "log-dirs.txt --out $D/d.json", "--log-dirs takes");
 }
+
+Test(kafka_runbooks, gives_no_all_clear_for_a_harmful_or_unknown_setting)
+{
+    import_two_topics("4.1");
+    write_file("steps", "set message.max.bytes=10\n");
+    EXPECT_EXIT(1, PLAN " --fail-on outage", "no writes: a-0");
+    write_file("steps", "set message.max.bytes=2000000\n");
+    EXPECT_EXIT(0, PLAN " --fail-on outage", HARMLESS);
+    write_file("steps", "set max.message.bytes=10 topic a\n");
+    EXPECT_EXIT(0, PLAN " --json", "max.message.bytes is assumed to do no harm", "not simulated");
+    EXPECT_EXIT(0, PLAN " --json --set offsets.topic.replication.factor=1", "no replica to spare");
+}
+
+Test(kafka_runbooks, warns_of_a_reassignment_that_shrinks_or_changes_nothing)
+{
+    import_two_topics("4.1");
+    write_file("steps", "reassign moves\n");
+    write_file("moves", MOVES(MOVE(0, "1, 2")));
+    EXPECT_EXIT(0, PLAN, "fewer replicas than before: a-0");
+    write_file("moves", MOVES(MOVE(0, "1, 2, 3")));
+    EXPECT_EXIT(0, PLAN, "changes nothing");
+}
+
+Test(kafka_runbooks, keeps_the_load_off_internal_topics_and_names_other_leaders)
+{
+    import("Topic: a PartitionCount: 1 Configs:\n"
+           "Topic: a Partition: 0 Leader: 2 Replicas: 1,2 Isr: 1,2\n"
+           "Topic: __consumer_offsets PartitionCount: 1 Configs:\n"
+           "Topic: __consumer_offsets Partition: 0 Leader: 3 Replicas: 3,2 Isr: 3,2\n",
+           "4.1");
+    write_file("steps", "reassign moves throttle 1MB/s\n");
+    write_file("moves", MOVES(MOVE(0, "1, 2, 3")));
+    EXPECT_EXIT(0, PLAN " --record-size 10kB", "new records take 200 kB/s",
+                "in 1 of 2 partitions another");
+}
+
+Test(kafka_runbooks, does_not_give_a_new_broker_the_id_of_a_controller)
+{
+    import_two_topics("4.1");
+    write_file("steps", "drain 3\n");
+    EXPECT_EXIT(2, PLAN " --set 'nodes[0].config[\"imported.voters\"]=\"4,5,6\"'", "`add 7`");
+    write_file("steps", "add 5\n");
+    EXPECT_EXIT(2, PLAN " --set 'nodes[0].config[\"imported.voters\"]=\"4,5,6\"'",
+                "a controller has the id 5");
+}

@@ -100,6 +100,15 @@ bool cluster_may_print(const char *key)
            length < 200;
 }
 
+bool cluster_is_voter(const struct cluster *c, long id)
+{
+    bool found = false;
+    for (const char *at = c->voter_ids; at && *at; at += strcspn(at, ","), at += *at == ',') {
+        found |= strtol(at, NULL, 10) == id;
+    }
+    return found;
+}
+
 int32_t cluster_place(const struct cluster *c, long id)
 {
     for (uint32_t i = 0; i < c->broker_count; i++) {
@@ -252,6 +261,7 @@ static void take_brokers(struct cluster *c, struct kafka_image *image)
 /* "1@host:9093,2@host:9093" */
 static void take_voters(struct cluster *c, const char *voters)
 {
+    c->voter_ids = voters;
     for (const char *at = voters; *at; at += strcspn(at, ","), at += *at == ',') {
         c->voters |= kafka_bit(cluster_place(c, strtol(at, NULL, 10)));
         c->voter_count++;

@@ -53,8 +53,8 @@ struct cluster_findings { /* Of what-if or plan. */
     cJSON *json;          /* If not NULL, the results are added to it instead of being printed. */
     bool loss;            /* Acknowledged records are lost. */
     bool outage; /* A partition stays without a leader or writes, or the controllers lose quorum. */
-    bool unfinished;       /* A reassignment does not finish. */
-    char assumptions[600]; /* A line for each guess that the figures of a move rest on. */
+    bool unfinished;        /* A reassignment does not finish. */
+    char assumptions[2000]; /* A line for each guess that the results of a step rest on. */
 };
 
 /* Start with all zero. Brokers are in the order of their ids, followed by those that a runbook
@@ -68,8 +68,9 @@ struct cluster {
     uint32_t partition_count;
     struct cluster_group *groups;
     uint32_t group_count;
-    kafka_set voters;     /* Brokers that are controllers, too. */
-    uint32_t voter_count; /* All controllers, if any broker is one. */
+    kafka_set voters;      /* Brokers that are controllers, too. */
+    uint32_t voter_count;  /* All controllers, if any broker is one. */
+    const char *voter_ids; /* From a scenario, between commas. */
     kafka_set down;
     kafka_set crashed;               /* Down without a clean shutdown. */
     kafka_set destroyed;             /* Down, and their disks are gone. */
@@ -106,6 +107,7 @@ void cluster_add_partition(struct cluster *c, uint32_t number, const struct kafk
 /* Unless the group has it, or is full. */
 void cluster_add_member(struct cluster_group *group, uint64_t hash);
 int32_t cluster_place(const struct cluster *c, long id); /* -1: there is no such broker. */
+bool cluster_is_voter(const struct cluster *c, long id); /* Has a controller this id? */
 kafka_set cluster_all(const struct cluster *c);
 kafka_set cluster_zone(const struct cluster *c, const char *rack);
 struct cluster_topic *cluster_topic(const struct cluster *c, const char *name); /* Or NULL. */

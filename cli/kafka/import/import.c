@@ -278,6 +278,22 @@ static void print_list(const char *title, const struct survey_list *list, const 
     (void)fputs(list->count || (last && *last) ? "\n" : "", stdout);
 }
 
+static void assume_preferred_leaders(const struct cluster *c, struct survey *s)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        const struct kafka_partition_info *p = &c->partitions[i].info;
+        count +=
+            p->leader >= 0 && p->leader != p->replicas[0] && (p->isr & kafka_bit(p->replicas[0]));
+    }
+    if (count > 0) {
+        SURVEY_ASSUME(s,
+                      "Preferred replicas are assumed to lead, but in %u of %u partitions another "
+                      "one does. Until `kafka-leader-election.sh` has run, a move may take longer.",
+                      count, c->partition_count);
+    }
+}
+
 /* A line for each; NULL if there are none. */
 static const char *assumptions_of(struct survey *s)
 {
@@ -301,6 +317,7 @@ char *cluster_import(const struct cluster *c, struct survey *s)
     add_producers(root, c);
     add_consumers(root, c);
     stop_brokers_that_are_down(root, c);
+    assume_preferred_leaders(c, s);
     char *draft = cJSON_PrintUnformatted(root);
     char *text = NULL;
     const char *problem = "out of memory";

@@ -79,8 +79,8 @@ static bool take_unknown(struct survey *s, const struct survey_pair *pair)
                          "or remove it",
                          pair->key, near.nearest);
     }
-    const bool is_one_word = !*pair->value && strchr(pair->key, '.') == strrchr(pair->key, '.');
-    if (is_one_word || !cluster_may_print(pair->key)) {
+    /* A line without a value may be the rest of a password. */
+    if (!*pair->value || !cluster_may_print(pair->key)) {
         survey_note(&s->foreign, survey_print(s, "line %u of %s", pair->at.line, pair->at.file));
     } else if (is_typo || is_miscased ||
                (near.nearest && near.distance > 0 && strstr(near.nearest, pair->key))) {

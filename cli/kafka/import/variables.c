@@ -101,6 +101,20 @@ char *variables_expand(struct survey *s, const char *text, const struct survey_p
 
 /* ---- Files of variables -------------------------------------------------------------------- */
 
+/* A shell and a Dockerfile allow several assignments on a line. */
+static size_t length_before_assignment(const char *text, size_t length)
+{
+    for (size_t i = 0; i < length; i++) {
+        const size_t name = isblank((unsigned char)text[i]) && isupper((unsigned char)text[i + 1])
+                                ? strspn(text + i + 1, VARIABLE_LETTERS)
+                                : 0;
+        if (name > 0 && text[i + 1 + name] == '=') {
+            return i;
+        }
+    }
+    return length;
+}
+
 /* Take NAME=VALUE or NAME: VALUE, with quotes around the value or the whole. An unquoted value ends
  * at one of `ends`. Returns the rest of the line. */
 static char *take_variable(struct survey *s, char *text, const char *ends, struct survey_place at,
@@ -120,6 +134,7 @@ static char *take_variable(struct survey *s, char *text, const char *ends, struc
     const char *comment = *quote ? NULL : strstr(value, " #");
     size_t size = strcspn(value, *quote ? quote : ends);
     size = comment && (size_t)(comment - value) < size ? (size_t)(comment - value) : size;
+    size = *quote ? size : length_before_assignment(value, size);
     const char *raw = survey_print(s, "%.*s", (int)size, value);
     survey_add_pair(found, survey_print(s, "%.*s", (int)length, name),
                     *quote == '\'' ? raw : variables_expand(s, raw, found), at);
@@ -156,7 +171,10 @@ void variables_collect(struct survey *s, const char *file, char *text, struct su
             continue;
         }
         line += survey_starts(line, "export ") ? 7 : survey_starts(line, "ENV ") ? 4 : *line == '-';
-        (void)take_variable(s, survey_trim(line), "", at, found);
+        do {
+            line = take_variable(s, survey_trim(line), "", at, found);
+            line += strspn(line, " \t");
+        } while (isupper((unsigned char)*line));
     }
 }
 

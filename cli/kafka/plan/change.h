@@ -31,7 +31,8 @@ struct change {
     bool hands_over;
     bool restarts_controllers;
     bool rolls_twice;
-    char notes[1000]; /* Lines for the report. */
+    char notes[1000];       /* Lines for the report. */
+    char assumptions[1000]; /* Lines: what the rehearsal takes for harmless. */
 };
 
 struct change_reader {
@@ -83,8 +84,9 @@ struct change_cost {
         uint64_t limit; /* Bytes a second, like the next. */
         uint64_t busy;  /* The part of the limit that new records take. */
     } slowest;
-    bool *waiting;      /* By partition, like the next: its move waits for a broker. */
-    bool *fewer_zones;  /* It is in fewer zones than before. */
+    bool *waiting;     /* By partition, like the next: its move waits for a broker. */
+    bool *fewer_zones; /* It is in fewer zones than before. */
+    bool *fewer_replicas;
     bool guesses_sizes; /* The sizes of some moved partitions are assumed. */
     bool finishes;
 };

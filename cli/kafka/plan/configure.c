@@ -12,6 +12,8 @@
 #include "sim/base/text.h"
 
 #define NOTE(change, ...) sim_append((change)->notes, sizeof(change)->notes, __VA_ARGS__)
+#define ASSUME(change, ...)                                                                        \
+    sim_append((change)->assumptions, sizeof(change)->assumptions, __VA_ARGS__)
 #define PAIRS_MAX 8
 #define DYNAMIC_SINCE 101 /* KIP-226 */
 #define ELR_SINCE 400
@@ -158,6 +160,11 @@ static bool set_pair(struct change_reader *r, const struct cluster_topic *topic,
     NOTE(change, "%.100s%s%.30s %s%s\n", key, row ? "=" : "", row ? text : "",
          is_static ? "is static, so the brokers are restarted one by one" : "needs no restart",
          row ? "" : "; its value is not simulated");
+    if (!row) {
+        ASSUME(change, "The new value of %.100s is assumed to do no harm.\n", key);
+    } else if (survey_starts(key, "log.retention.")) {
+        ASSUME(change, "The records that %.100s may delete are assumed to be unneeded.\n", key);
+    }
     if (is_static) {
         roll_all(r, step);
     }
@@ -196,7 +203,8 @@ bool change_read_set(struct change_reader *r, char *words, struct runbook_step *
     }
     if (!good || count == 0) {
         return cluster_fail(r->cluster, r->line,
-                            "expected up to %d words KEY=VALUE, and perhaps `topic NAME`",
+                            "expected up to %d words KEY=VALUE, and perhaps `topic NAME`; shorten "
+                            "a value with blanks to one word",
                             PAIRS_MAX);
     }
     for (uint32_t i = 0; good && i < count; i++) {

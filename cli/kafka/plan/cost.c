@@ -21,6 +21,7 @@ struct direction { /* Of one broker. */
 };
 
 struct traffic {
+    uint32_t stream_count;
     struct direction sent[KAFKA_BROKERS_MAX];
     struct direction received[KAFKA_BROKERS_MAX];
     kafka_set zones[KAFKA_BROKERS_MAX]; /* The brokers in the zone of each. */
@@ -35,11 +36,19 @@ static uint32_t zone_count(const struct traffic *t, kafka_set brokers)
     return count;
 }
 
+/* Kafka's own topics begin with two underscores. */
+static bool takes_load(const struct cluster *c, const struct kafka_partition_info *p)
+{
+    return strncmp(c->topics[p->topic].name, "__", 2) != 0;
+}
+
 static void add_writes(struct traffic *t, const struct cluster *c)
 {
     for (uint32_t i = 0; i < c->partition_count; i++) {
         const struct kafka_partition_info *p = &c->partitions[i].info;
-        for (kafka_set left = p->leader >= 0 ? p->isr : 0; left; left &= left - 1) {
+        t->stream_count += takes_load(c, p);
+        for (kafka_set left = p->leader >= 0 && takes_load(c, p) ? p->isr : 0; left;
+             left &= left - 1) {
             t->received[__builtin_ctzll(left)].streams++;
             t->sent[p->leader].streams += __builtin_ctzll(left) != p->leader;
         }
@@ -47,17 +56,19 @@ static void add_writes(struct traffic *t, const struct cluster *c)
 }
 
 static void add_copies(struct change_cost *cost, struct traffic *t,
-                       const struct kafka_partition_info *p, kafka_set added, uint64_t size_bytes)
+                       const struct kafka_partition_info *p, kafka_set added, uint64_t size_bytes,
+                       bool loaded)
 {
     struct direction *sent = &t->sent[p->leader];
-    sent->throttled_streams += kafka_set_size((p->isr | added) & ~kafka_bit(p->leader));
+    sent->throttled_streams +=
+        loaded ? kafka_set_size((p->isr | added) & ~kafka_bit(p->leader)) : 0;
     for (; added; added &= added - 1) {
         const int broker = __builtin_ctzll(added);
         sent->bytes += size_bytes;
-        sent->streams++;
+        sent->streams += loaded;
         t->received[broker].bytes += size_bytes;
-        t->received[broker].streams++;
-        t->received[broker].throttled_streams++;
+        t->received[broker].streams += loaded;
+        t->received[broker].throttled_streams += loaded;
         cost->gained_bytes[broker] += size_bytes;
         cost->bytes += size_bytes;
         cost->bytes_between_zones += t->zones[p->leader] & kafka_bit(broker) ? 0 : size_bytes;
@@ -83,15 +94,15 @@ static void find_slowest(struct change_cost *cost, const struct traffic *t, cons
                          uint64_t throttle, const struct runbook_load *load)
 {
     const uint64_t written = load->rate * load->record_bytes;
+    const uint32_t streams = t->stream_count ? t->stream_count : 1;
     for (uint32_t i = 0; i < 2 * c->broker_count; i++) {
         const int32_t broker = (int32_t)(i / 2);
         const bool sends = i % 2;
         const struct direction *d = sends ? &t->sent[broker] : &t->received[broker];
-        consider(cost, (struct change_flow){
-                           broker, sends, true, d->bytes, throttle,
-                           sim_muldiv64(written, d->throttled_streams, c->partition_count)});
+        consider(cost, (struct change_flow){broker, sends, true, d->bytes, throttle,
+                                            sim_muldiv64(written, d->throttled_streams, streams)});
         consider(cost, (struct change_flow){broker, sends, false, d->bytes, load->bandwidth,
-                                            sim_muldiv64(written, d->streams, c->partition_count)});
+                                            sim_muldiv64(written, d->streams, streams)});
     }
 }
 
@@ -102,7 +113,8 @@ void change_cost_init(struct change_cost *cost, const struct change *change,
     struct traffic t = {0};
     *cost =
         (struct change_cost){.waiting = cluster_alloc(after->partition_count, sizeof(bool)),
-                             .fewer_zones = cluster_alloc(after->partition_count, sizeof(bool))};
+                             .fewer_zones = cluster_alloc(after->partition_count, sizeof(bool)),
+                             .fewer_replicas = cluster_alloc(after->partition_count, sizeof(bool))};
     for (uint32_t i = 0; i < after->broker_count; i++) {
         t.zones[i] = cluster_zone(after, after->brokers[i].zone) | kafka_bit((int32_t)i);
     }
@@ -117,10 +129,11 @@ void change_cost_init(struct change_cost *cost, const struct change *change,
         cost->waiting[m->partition] = (now->adding | now->removing) || !has_quorum;
         cost->fewer_zones[m->partition] =
             zone_count(&t, m->target.set) < zone_count(&t, change_target(old).set);
+        cost->fewer_replicas[m->partition] = m->target.count < change_target(old).count;
         cost->leader_count += has_quorum && old->leader != now->leader;
         if (old->leader >= 0 && has_quorum) {
             add_copies(cost, &t, old, added & ~before->down,
-                       size < 0 ? load->usual_bytes : (uint64_t)size);
+                       size < 0 ? load->usual_bytes : (uint64_t)size, takes_load(before, old));
             cost->guesses_sizes |= size < 0 && added;
         }
     }
@@ -133,6 +146,7 @@ void change_cost_release(struct change_cost *cost)
 {
     free(cost->waiting);
     free(cost->fewer_zones);
+    free(cost->fewer_replicas);
     *cost = (struct change_cost){0};
 }
 
@@ -210,6 +224,7 @@ void change_cost_print(const struct change_cost *cost, const struct cluster *c, 
         printf("\n");
     }
     cluster_print_names(c, "left in fewer zones than before", cost->fewer_zones, all);
+    cluster_print_names(c, "left with fewer replicas than before", cost->fewer_replicas, all);
     cluster_print_names(c, "not finished, for lack of a leader, a replica or the controllers",
                         cost->waiting, all);
 }
@@ -248,6 +263,7 @@ cJSON *change_cost_json(const struct change_cost *cost, const struct change *cha
                                          : cJSON_CreateNull());
     cluster_add_names(json, "unfinished", c, cost->waiting);
     cluster_add_names(json, "fewer_zones", c, cost->fewer_zones);
+    cluster_add_names(json, "fewer_replicas", c, cost->fewer_replicas);
     cJSON_AddItemToObject(json, "reassignment", reassignment_json(change, c));
     return json;
 }

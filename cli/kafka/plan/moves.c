@@ -26,6 +26,9 @@ static bool add_broker(struct change_reader *r, int32_t id, const char *rack,
         return cluster_fail(c, r->line, "broker %d exists; `return` or `replace` starts it again",
                             id);
     }
+    if (cluster_is_voter(c, id)) {
+        return cluster_fail(c, r->line, "a controller has the id %d; choose another", id);
+    }
     if (c->broker_count == KAFKA_BROKERS_MAX) {
         return cluster_fail(c, r->line, "the model has at most %d brokers", KAFKA_BROKERS_MAX);
     }
@@ -159,6 +162,9 @@ static bool lacks_brokers(struct change_reader *r, const struct cluster_partitio
     for (uint32_t i = 0; i < c->broker_count; i++) {
         highest = c->brokers[i].id > highest ? c->brokers[i].id : highest;
     }
+    while (cluster_is_voter(c, (long)highest + 1) && highest < INT32_MAX) {
+        highest++;
+    }
     const bool has_zones = cluster_zone(c, c->brokers[0].zone) != cluster_all(c);
     return cluster_fail(r->cluster, r->line,
                         "broker %d cannot be drained: %.100s-%u needs %u brokers, and this step "
@@ -252,6 +258,18 @@ bool change_read_reassign(struct change_reader *r, char *words, struct runbook_s
                      *name ? path : "");
     } else if (!listing_read_moves(&r->state, path, text, step->change)) {
         good = cluster_fail(r->cluster, r->line, "the reassignment of this step cannot be used");
+    }
+    bool changes = false;
+    for (uint32_t i = 0; good && i < step->change->move_count; i++) {
+        const struct change_move *m = &step->change->moves[i];
+        const struct kafka_assignment old = change_target(&r->state.partitions[m->partition].info);
+        changes |= old.count != m->target.count ||
+                   memcmp(old.replicas, m->target.replicas, old.count * sizeof *old.replicas) != 0;
+    }
+    if (good && !changes) {
+        (void)snprintf(step->change->notes, sizeof step->change->notes,
+                       "changes nothing: the file has the current assignment; is it the one for a "
+                       "rollback?\n");
     }
     free(text);
     free(path);

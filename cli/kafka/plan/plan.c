@@ -128,8 +128,13 @@ static void find_cost(struct report *r, const struct change *change, const struc
            "--log-dirs takes the output of `kafka-log-dirs.sh --describe`, and --partition-size "
            "one size for all");
     assume(r, r->cost.bytes > 0 && !load->knows_record_bytes, "The size of a new record",
-           load->record_bytes, UNITS_SIZE, "--record-size and --rate describe the writes");
-    assume(r, r->cost.bytes > 0 && !r->cost.slowest.throttled && !load->knows_bandwidth,
+           load->record_bytes, UNITS_SIZE, "--record-size names another");
+    assume(r, r->cost.bytes > 0 && !load->knows_rate, "The number of new records a second",
+           load->rate, UNITS_COUNT, "--rate names another");
+    /* A throttle near the assumed bandwidth may be above the real one. */
+    assume(r,
+           r->cost.bytes > 0 && r->cost.slowest.limit > load->bandwidth / 2 &&
+               !load->knows_bandwidth,
            "The speed of a broker's network and disk", load->bandwidth, UNITS_RATE,
            "--bandwidth names another");
 }
@@ -178,6 +183,7 @@ static void add_step(const struct report *r, const struct runbook_step *step,
     cJSON_AddNumberToObject(item, "records_lost", (double)result->lost);
     cJSON_AddNumberToObject(item, "outage_ns", (double)result->outage_ns);
     cJSON_AddBoolToObject(item, "outage_ongoing", result->outage_lasts);
+    cJSON_AddStringToObject(item, "notes", step->change ? step->change->notes : "");
     if (moves(step)) {
         cJSON_AddItemToObject(item, "move", change_cost_json(&r->cost, step->change, c));
     }
@@ -202,6 +208,9 @@ static void print_step(void *context, const struct runbook_step *step,
     struct cluster *c = &r->state;
     const kafka_set concerned = cluster_concerned(c, step->action, step->brokers);
     const struct cluster_harm harm = predict_step(r, step, result);
+    if (step->change && !strstr(r->findings.assumptions, step->change->assumptions)) {
+        SIM_APPEND(r->findings.assumptions, "%s", step->change->assumptions);
+    }
     r->findings.loss |= result->lost > 0 || harm.lossy > 0;
     r->findings.outage |= is_worse(c, result) || harm.no_quorum;
     if (r->findings.json) {

@@ -61,7 +61,13 @@ static void observed(void *context, uint32_t node, const void *observation)
     struct watch *w = context;
     const struct kafka_observation *o = observation;
     if (w->stage.scenario.plan.nodes[node].kind != &kafka_producer_kind ||
-        o->what != KAFKA_SAW_RESULT || o->error) {
+        o->what != KAFKA_SAW_RESULT) {
+        return;
+    }
+    if (o->error == KAFKA_MESSAGE_TOO_LARGE && w->result.refusing) {
+        w->result.refusing[w->stage.origins[o->partition]] = true;
+    }
+    if (o->error) {
         return;
     }
     const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;

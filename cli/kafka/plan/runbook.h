@@ -37,7 +37,8 @@ struct runbook_load {
     uint64_t bandwidth;   /* Bytes a second that a broker can send, and receive. */
     const int64_t *sizes; /* Bytes by partition, or -1; NULL: all are unknown. */
     uint64_t usual_bytes; /* Of a partition whose size is unknown. */
-    bool knows_record_bytes, knows_bandwidth, knows_usual_bytes; /* Else they are defaults. */
+    bool knows_rate, knows_record_bytes, knows_bandwidth,
+        knows_usual_bytes; /* Else they are defaults. */
 };
 
 /* Brokers that the runbook adds join `c` as down. False with c->problem set. Release the runbook in
