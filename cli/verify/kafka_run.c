@@ -44,8 +44,8 @@ static void take_line(void *context, uint64_t sequence, uint64_t time_ns, uint32
     struct listener *l = context;
     const char *name = l->v->plan->nodes[node].name;
     if (l->log) {
-        fprintf(l->log, "%" PRIu64 ".%06" PRIu64 " %s %s\n", time_ns / SIM_S,
-                time_ns % SIM_S / 1000, name, line);
+        (void)fprintf(l->log, "%" PRIu64 ".%06" PRIu64 " %s %s\n", time_ns / SIM_S,
+                      time_ns % SIM_S / 1000, name, line);
     }
     if (strncmp(line, "@ ", 2) != 0) {
         if (line[0] != '\t' && (strstr(line, "Exception: ") || strstr(line, "Error: "))) {

@@ -8,6 +8,7 @@
 #include "nodes/kafka/config/keys.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/controller/controller.h"
+#include "nodes/kafka/metadata/topics.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/write/write.h"
 
@@ -82,6 +83,7 @@ bool verify_is_real_setting(const struct sim_plan_node *node, const char *name)
 static void review_settings(struct review *r, const struct sim_plan_node *node, const char *group)
 {
     static const char *const only_modelled[] = {"consumer_byte_rate",
+                                                "follower.replication.throttled.rate",
                                                 "imported.lagging.replicas",
                                                 "initial.controllers",
                                                 "kraft.version",
@@ -101,9 +103,9 @@ static void review_settings(struct review *r, const struct sim_plan_node *node, 
     if (node->bugs) {
         refuse(r, "the planted bugs of \"%s\"", group);
     }
-    struct sim_host_knobs standard;
-    sim_host_knobs_init(&standard);
-    if (memcmp(&node->host.clock, &standard.clock, sizeof standard.clock) != 0) {
+    const struct sim_clock_knobs *clock = &node->host.clock;
+    if (clock->offset_ns || clock->drift_ppb || clock->drift_spread_ppb ||
+        clock->sync_interval_ns) {
         refuse(r, "the wrong clocks of \"%s\", because its nodes time their events", group);
     }
 }
@@ -125,6 +127,20 @@ static void review_load(struct review *r)
     if (records > RECORDS_MAX || bytes > (double)BYTES_MAX) {
         refuse(r, "%.0f records with %.0f MiB; the limits are %d and %" PRIu64 " MiB", records,
                bytes / (1 << 20), RECORDS_MAX, BYTES_MAX >> 20);
+    }
+}
+
+/* A record that compaction has removed could not be told from one that is lost. */
+static void review_topics(struct review *r, const struct sim_plan_node *controller)
+{
+    const int64_t text = kafka_value(controller, "topics");
+    const int64_t ids = kafka_value(controller, "imported.broker.ids");
+    struct kafka_topic_reader reader = {.text = text >= 0 ? r->plan->texts[text] : "",
+                                        .ids = ids >= 0 ? r->plan->texts[ids] : NULL};
+    for (struct kafka_topic_order order; kafka_topic_next(&reader, &order);) {
+        if (kafka_topic_get(&order.topic, KAFKA_CONFIG_COMPACT, false)) {
+            refuse(r, "the compacted topic %s", order.topic.name);
+        }
     }
 }
 
@@ -160,6 +176,7 @@ static void review_groups(struct review *r, struct verify *v)
             refuse(r, "\"%s\" with another kafka.version than the brokers'", plan->groups[g].name);
         }
     }
+    review_topics(r, sim_group_node(plan, v->controllers));
     if (broker->absent) {
         refuse(r, "a first broker that is absent at the start, because it creates the topics");
     }

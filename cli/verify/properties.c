@@ -24,9 +24,9 @@ static void put_text(const struct writer *w, const char *text)
 {
     for (; *text; text++) {
         if (*text == '\\' || *text == '\n' || *text == '\r' || *text == '{') {
-            fprintf(w->out, "\\u%04x", *text); /* "{" would begin a placeholder. */
+            (void)fprintf(w->out, "\\u%04x", *text); /* "{" would begin a placeholder. */
         } else {
-            fputc(*text, w->out);
+            (void)fputc(*text, w->out);
         }
     }
 }
@@ -35,7 +35,7 @@ static void put_address(const struct writer *w, uint32_t node)
 {
     char address[MACHINE_ADDRESS_BYTES];
     machine_address(node, address);
-    fprintf(w->out, "%s:%d", address, PORT);
+    (void)fprintf(w->out, "%s:%d", address, PORT);
 }
 
 static bool is_given(const struct writer *w, uint32_t setting)
@@ -59,8 +59,8 @@ static void put_assignors(const struct writer *w, const char *list)
         for (size_t i = 0; i < sizeof classes / sizeof *classes; i++) {
             if (strcmp(name, classes[i][0]) == 0 || strcmp(name, classes[i][1]) == 0) {
                 const bool java = !kafka_is_librdkafka(w->node);
-                fprintf(w->out, "%s%s%s", comma, java ? "org.apache.kafka.clients.consumer." : "",
-                        classes[i][java]);
+                (void)fprintf(w->out, "%s%s%s", comma,
+                              java ? "org.apache.kafka.clients.consumer." : "", classes[i][java]);
                 comma = ",";
             }
         }
@@ -78,17 +78,17 @@ static void put_setting(const struct writer *w, uint32_t index)
     } else if (setting->type == SIM_SETTING_TEXT) {
         put_text(w, value.low >= 0 ? w->plan->texts[value.low] : "");
     } else if (setting->type == SIM_SETTING_DURATION_RANGE) {
-        fprintf(w->out, "%" PRId64 " %" PRId64, value.low, value.high);
+        (void)fprintf(w->out, "%" PRId64 " %" PRId64, value.low, value.high);
     } else {
         char text[128];
         scenario_write_setting(w->plan, setting, value, text, sizeof text);
-        fputs(text, w->out);
+        (void)fputs(text, w->out);
     }
     if ((shared && strcmp(setting->name, "transactional.id") == 0) ||
         strcmp(setting->name, "group.instance.id") == 0) {
-        fprintf(w->out, "-%u", w->place);
+        (void)fprintf(w->out, "-%u", w->place);
     }
-    fputc('\n', w->out);
+    (void)fputc('\n', w->out);
 }
 
 /* Kafka's settings, and all of a client's own ones. */
@@ -98,7 +98,7 @@ static void put_settings(const struct writer *w, bool own)
         const char *name = w->node->kind->settings[i].name;
         const bool real = verify_is_real_setting(w->node, name);
         if (real ? is_given(w, i) : own && w->node->kind->settings[i].type != SIM_SETTING_GROUP) {
-            fprintf(w->out, "%s%s=", real ? "" : "fallacy.", name);
+            (void)fprintf(w->out, "%s%s=", real ? "" : "fallacy.", name);
             put_setting(w, i);
         }
     }
@@ -107,7 +107,7 @@ static void put_settings(const struct writer *w, bool own)
 static void put_rack(const struct writer *w, const char *name)
 {
     if (kafka_value(w->node, name) >= 0) {
-        fprintf(w->out, "%s=%s\n", name, w->plan->zones[w->node->zone].name);
+        (void)fprintf(w->out, "%s=%s\n", name, w->plan->zones[w->node->zone].name);
     }
 }
 
@@ -124,7 +124,8 @@ static void put_orders(const struct writer *w, uint32_t count)
                                  ? verify_role(w->node) == VERIFY_BROKER
                                  : sim_selection_may_hold(w->plan, &f->targets, w->number);
             if (order[0] && own && f->at_ns == from_ns) {
-                fprintf(w->out, "fallacy.order.%u=%" PRIu64 " %s\n", count++, f->at_ns, order);
+                (void)fprintf(w->out, "fallacy.order.%u=%" PRIu64 " %s\n", count++, f->at_ns,
+                              order);
             }
             next_ns = f->at_ns > from_ns && f->at_ns < next_ns ? f->at_ns : next_ns;
         }
@@ -135,18 +136,18 @@ static void put_orders(const struct writer *w, uint32_t count)
 
 static void put_topic(const struct writer *w, const struct kafka_topic *topic)
 {
-    fputs(topic->name, w->out);
+    (void)fputs(topic->name, w->out);
     for (uint32_t i = 0; i < topic->partitions; i++) {
         const struct kafka_partition_info *p = &w->v->partitions[topic->first + i];
         for (uint32_t r = 0; r < p->replica_count; r++) {
-            fprintf(w->out, "%c%d", r > 0 ? ':' : i > 0 ? ',' : ' ', p->replicas[r] + 1);
+            (void)fprintf(w->out, "%c%d", r > 0 ? ':' : i > 0 ? ',' : ' ', p->replicas[r] + 1);
         }
     }
     for (uint32_t i = 0; i < KAFKA_TOPIC_CONFIGS; i++) {
-        if (topic->own >> i & 1) {
+        if ((topic->own >> i & 1) && i != KAFKA_CONFIG_DIRTY_RATIO) { /* It needs compaction. */
             char config[96];
             kafka_topic_config_text(topic, i, config, sizeof config);
-            fprintf(w->out, " %s", config);
+            (void)fprintf(w->out, " %s", config);
         }
     }
 }
@@ -155,35 +156,37 @@ static void put_features(const struct writer *w)
 {
     static const char *const features[] = {"transaction.version",
                                            "eligible.leader.replicas.version"};
-    fputs("fallacy.features=", w->out);
+    (void)fputs("fallacy.features=", w->out);
     for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
         if (is_given(w, sim_setting_named(w->node->kind, features[i]))) {
-            fprintf(w->out, "%s=%" PRId64 " ", features[i], kafka_value(w->node, features[i]));
+            (void)fprintf(w->out, "%s=%" PRId64 " ", features[i],
+                          kafka_value(w->node, features[i]));
         }
     }
-    fputc('\n', w->out);
+    (void)fputc('\n', w->out);
 }
 
 static void put_server(const struct writer *w, bool is_broker)
 {
     const struct sim_plan_group *voters = &w->plan->groups[w->v->controllers];
     const uint32_t start = sim_setting_named(w->node->kind, "jvm.start.time");
-    fprintf(w->out, "process.roles=%s\nnode.id=%u\ncontroller.listener.names=CONTROLLER\n",
-            is_broker ? "broker" : "controller", w->place + (is_broker ? 1 : FIRST_CONTROLLER_ID));
-    fprintf(w->out, "listeners=%s://", is_broker ? "PLAINTEXT" : "CONTROLLER");
+    (void)fprintf(w->out, "process.roles=%s\nnode.id=%u\ncontroller.listener.names=CONTROLLER\n",
+                  is_broker ? "broker" : "controller",
+                  w->place + (is_broker ? 1 : FIRST_CONTROLLER_ID));
+    (void)fprintf(w->out, "listeners=%s://", is_broker ? "PLAINTEXT" : "CONTROLLER");
     put_address(w, w->number);
-    fputs("\ncontroller.quorum.voters=", w->out);
+    (void)fputs("\ncontroller.quorum.voters=", w->out);
     for (uint32_t i = 0; i < voters->node_count; i++) {
-        fprintf(w->out, "%s%u@", i > 0 ? "," : "", FIRST_CONTROLLER_ID + i);
+        (void)fprintf(w->out, "%s%u@", i > 0 ? "," : "", FIRST_CONTROLLER_ID + i);
         put_address(w, voters->first_node + i);
     }
     /* The last three save memory and system calls, and change nothing that a client sees. */
-    fputs("\nauto.create.topics.enable=false\nlog.cleaner.dedupe.buffer.size=2097152\n"
-          "log.index.interval.bytes=512\nlog.index.size.max.bytes=1048576\n",
-          w->out);
+    (void)fputs("\nauto.create.topics.enable=false\nlog.cleaner.dedupe.buffer.size=2097152\n"
+                "log.index.interval.bytes=512\nlog.index.size.max.bytes=1048576\n",
+                w->out);
     put_settings(w, false);
     put_features(w);
-    fprintf(w->out, "fallacy.end=%" PRIu64 "\nfallacy.jvm.start.time=", w->plan->duration_ns);
+    (void)fprintf(w->out, "fallacy.end=%" PRIu64 "\nfallacy.jvm.start.time=", w->plan->duration_ns);
     put_setting(w, start);
     if (!is_broker) {
         return;
@@ -191,10 +194,10 @@ static void put_server(const struct writer *w, bool is_broker)
     put_rack(w, "broker.rack");
     /* Each seed gives the heartbeats another phase. */
     const int64_t interval_ms = kafka_value(w->node, "broker.heartbeat.interval.ms");
-    fprintf(w->out, "fallacy.phase=%" PRIu64 " %" PRIu64 "\nfallacy.address=", SIM_S,
-            SIM_S + (uint64_t)(interval_ms < 2000 ? interval_ms : 2000) * SIM_MS);
+    (void)fprintf(w->out, "fallacy.phase=%" PRIu64 " %" PRIu64 "\nfallacy.address=", SIM_S,
+                  SIM_S + (uint64_t)(interval_ms < 2000 ? interval_ms : 2000) * SIM_MS);
     put_address(w, w->number);
-    fputc('\n', w->out);
+    (void)fputc('\n', w->out);
     const bool creates = w->place == 0 && w->v->topic_count > 0;
     if (creates) {
         const struct sim_plan_group *group = &w->plan->groups[w->node->group];
@@ -202,10 +205,11 @@ static void put_server(const struct writer *w, bool is_broker)
         for (uint32_t i = 0; i < group->node_count; i++) {
             present += !w->plan->nodes[group->first_node + i].absent;
         }
-        fprintf(w->out, "fallacy.order.0=0 create\nfallacy.brokers=%u\nfallacy.topics=", present);
+        (void)fprintf(w->out,
+                      "fallacy.order.0=0 create\nfallacy.brokers=%u\nfallacy.topics=", present);
         for (uint32_t i = 0; i < w->v->topic_count; i++) {
             put_topic(w, &w->v->topics[i]);
-            fputc(i + 1 < w->v->topic_count ? ';' : '\n', w->out);
+            (void)fputc(i + 1 < w->v->topic_count ? ';' : '\n', w->out);
         }
     }
     put_orders(w, creates);
@@ -218,34 +222,35 @@ static void put_assigned(const struct writer *w)
 {
     const char *list = w->plan->texts[kafka_value(w->node, "topic")];
     char name[KAFKA_TOPIC_NAME];
-    fputs("fallacy.assigned=", w->out);
+    (void)fputs("fallacy.assigned=", w->out);
     for (uint32_t t = 0; kafka_topic_listed(list, t, name); t++) {
         const struct kafka_topic *topic = verify_topic(w->v, name);
         for (uint32_t i = 0; topic && i < topic->partitions; i++) {
             if ((topic->first + i) % w->plan->groups[w->node->group].node_count == w->place) {
-                fprintf(w->out, "%s:%u ", name, i);
+                (void)fprintf(w->out, "%s:%u ", name, i);
             }
         }
     }
-    fputc('\n', w->out);
+    (void)fputc('\n', w->out);
 }
 
 static void put_client(const struct writer *w)
 {
     const struct sim_plan_group *brokers = &w->plan->groups[w->v->brokers];
-    fprintf(w->out, "fallacy.node=%u\nclient.id=%s\nbootstrap.servers=", w->number, w->node->name);
+    (void)fprintf(w->out, "fallacy.node=%u\nclient.id=%s\nbootstrap.servers=", w->number,
+                  w->node->name);
     for (uint32_t i = 0; i < brokers->node_count; i++) {
-        fputs(i > 0 ? "," : "", w->out);
+        (void)fputs(i > 0 ? "," : "", w->out);
         put_address(w, brokers->first_node + i);
     }
-    fputc('\n', w->out);
+    (void)fputc('\n', w->out);
     put_settings(w, true);
     put_rack(w, "client.rack");
     put_orders(w, 0);
     if (verify_role(w->node) == VERIFY_CONSUMER) {
         put_assigned(w);
         if (kafka_value(w->node, "enable.auto.commit") || kafka_value(w->node, "group.id") < 0) {
-            fputs("fallacy.manual_commit=\n", w->out);
+            (void)fputs("fallacy.manual_commit=\n", w->out);
         }
     }
 }
@@ -264,7 +269,7 @@ char *verify_properties(const struct verify *v, uint32_t node)
                              node - v->plan->groups[own->group].first_node,
                              cluster_text(&text, &size_bytes)};
     assert(role < VERIFY_ROLES);
-    fprintf(w.out, "fallacy.role=%s\n", roles[role]);
+    (void)fprintf(w.out, "fallacy.role=%s\n", roles[role]);
     if (role == VERIFY_CONTROLLER || role == VERIFY_BROKER) {
         put_server(&w, role == VERIFY_BROKER);
     } else {

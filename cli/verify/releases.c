@@ -50,14 +50,14 @@ static void name_folder(struct verify *v, const struct stat *java)
     size_t size_bytes;
     glob_t found = {0};
     FILE *stream = cluster_text(&all, &size_bytes);
-    fprintf(stream, "%lld %lld", (long long)java->st_size, (long long)java->st_mtime);
+    (void)fprintf(stream, "%lld %lld", (long long)java->st_size, (long long)java->st_mtime);
     (void)snprintf(pattern, sizeof pattern, "%s/" SOURCES "/*", cache_products_folder());
     (void)glob(pattern, 0, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *why;
         size_t file_bytes;
         char *text = load_read_file(found.gl_pathv[i], &file_bytes, &why);
-        fputs(text ? text : "", stream);
+        (void)fputs(text ? text : "", stream);
         free(text);
     }
     globfree(&found);
@@ -94,7 +94,7 @@ static bool load_templates(struct verify *v)
     size_t size_bytes;
     FILE *stream = cluster_text(&arguments, &size_bytes);
     shell_put_word(v->prepared, stream);
-    fputs(" train", stream);
+    (void)fputs(" train", stream);
     (void)fclose(stream);
     (void)cJSON_AddStringToObject(config, "arguments", arguments);
     (void)cJSON_AddStringToObject(config, "open_folders", v->prepared);

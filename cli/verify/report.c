@@ -200,6 +200,18 @@ static void print_head(const struct comparison *c, const struct scenario *scenar
     printf("\n  %-34s  %-24s  %s\n", "median (range)", model, real);
 }
 
+static bool heals_a_cut(const struct sim_plan *plan)
+{
+    bool cuts = false, heals = false;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *f = &plan->faults[i];
+        const bool is_cut = f->kind == SIM_FAULT_PARTITION || f->kind == SIM_FAULT_FIREWALL;
+        cuts = cuts || is_cut;
+        heals = heals || f->kind == SIM_FAULT_HEAL || (is_cut && f->for_ns > 0);
+    }
+    return cuts && heals;
+}
+
 static void print_conclusion(const struct comparison *c)
 {
     if (c->differing == 0) {
@@ -209,6 +221,10 @@ static void print_conclusion(const struct comparison *c)
     }
     printf("\n%sThe model differs from Kafka in %u of %u rows.%s\n", COLOUR_RED, c->differing,
            c->compared, COLOUR_OFF);
+    if (heals_a_cut(c->v->plan)) {
+        printf("After a cut, the two sides resume their connections differently; see "
+               "docs/kafka/verify.md.\n");
+    }
     if (c->within_spread && c->real->count < 5) {
         printf("Some seeds of the model do as Kafka did, so chance may be the cause. Try --seeds "
                "1..5.\n");

@@ -28,7 +28,8 @@ static char *java_arguments(const struct verify *v, const struct sim_plan_node *
     FILE *stream = cluster_text(&text, &size_bytes);
     const int64_t buffer_bytes = kafka_value(model, "buffer.memory");
     shell_put_word(v->prepared, stream);
-    fprintf(stream, " -Xmx%" PRId64 "m", HEAP_MIB + (buffer_bytes > 0 ? buffer_bytes >> 20 : 0));
+    (void)fprintf(stream, " -Xmx%" PRId64 "m",
+                  HEAP_MIB + (buffer_bytes > 0 ? buffer_bytes >> 20 : 0));
     (void)fclose(stream);
     return text;
 }

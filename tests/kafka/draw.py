@@ -29,7 +29,7 @@ class Dice:
 
 
 def producer(dice: Dice, partitions: int) -> Json:
-    """Without keys, chance would decide which partition is in use at a fault, and one run would say little."""
+    """Without keys, chance would decide which partition a fault hits, and one run would say little."""
     config: Json = {**BOOTSTRAP, "throughput": dice.pick(10, 20, 40),
                     "keys": max(dice.pick(0, 1000), 1000 * (partitions > 1))}
     style = dice.pick("default", "default", "acks=1", "plain", "transactions", "librdkafka")
@@ -105,8 +105,10 @@ def draw(number: int) -> Json:
     for _ in range(dice.pick(1, 2, 3)):
         faults += fault(dice, at_s, brokers, nodes[-1].get("count", 1) > 1)
         at_s += dice.pick(2, 7)
-    return {"title": f"Drawn scenario {number}", "why": "It looks for differences between the model and Kafka.",
-            "duration": f"{at_s + 22}s", "topology": {"links": [{"latency": dice.pick("200us..1ms", "5ms")}]},
+    return {"title": f"Drawn scenario {number}",
+            "why": "It looks for differences between the model and Kafka.",
+            "duration": f"{at_s + 22}s",
+            "topology": {"links": [{"latency": dice.pick("200us..1ms", "5ms")}]},
             "nodes": nodes, "faults": faults}
 
 

@@ -53,7 +53,8 @@ def keep(name: str, side: dict[str, Any]) -> None:
     with DATA.open("r+") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         data = json.load(file) | {name: side}
-        lines = [f"{json.dumps(key)}: {json.dumps(data[key])}" for key in sorted(data, key=lambda k: k.zfill(9))]
+        names = sorted(data, key=lambda key: key.zfill(9))
+        lines = [f"{json.dumps(key)}: {json.dumps(data[key])}" for key in names]
         file.seek(0)
         file.truncate()
         file.write("{\n" + ",\n".join(lines) + "\n}\n")
@@ -62,12 +63,14 @@ def keep(name: str, side: dict[str, Any]) -> None:
 def main() -> int:
     program, name, *options = sys.argv[1:]
     with tempfile.TemporaryDirectory() as folder:
-        command = [program, "kafka", "verify", str(scenario_file(name, folder)), "--trust", "--json", *options]
+        file = scenario_file(name, folder)
+        command = [program, "kafka", "verify", str(file), "--trust", "--json", *options]
         done = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode <= 1:
         result = json.loads(done.stdout)
         keep(name, kafka_side(result))
-        differing = [row["name"] for row in result["figures"] + result["producer_errors"] if not row["agrees"]]
+        rows = result["figures"] + result["producer_errors"]
+        differing = [row["name"] for row in rows if not row["agrees"]]
         print(f"{name}: {'differs in ' + ', '.join(differing) if differing else 'agrees'}")
     return done.returncode
 

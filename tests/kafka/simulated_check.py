@@ -2,8 +2,8 @@
 
     tests/kafka/simulated_check.py PROGRAM [NAME]...
 
-With names, it prints every row of those scenarios. real/differences.txt lists the rows that are known to differ,
-and a row that agrees must not be there.
+With names, it prints every row of those scenarios. real/differences.txt lists the rows that are known to
+differ, and a row that agrees must not be there.
 """
 
 import json
@@ -52,7 +52,8 @@ def rows(file, kafka):
 def main():
     lines = DATA.with_name("differences.txt").read_text().splitlines()
     known = {words[0]: set(words[1:]) for words in (line.split("#")[0].split() for line in lines) if words}
-    data = {name: kafka for name, kafka in json.loads(DATA.read_text()).items() if name in WANTED or not WANTED}
+    data = json.loads(DATA.read_text())
+    data = {name: data[name] for name in WANTED or data}
     print(f"1..{len(data)}")
     with tempfile.TemporaryDirectory() as folder:
         for number, (name, kafka) in enumerate(data.items(), 1):

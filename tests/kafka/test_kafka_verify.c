@@ -1,7 +1,9 @@
 /* `kafka verify` without Kafka: its tolerances, and its figures for events that are given. */
 #include <criterion/criterion.h>
+#include <criterion/redirect.h>
 #include <stdlib.h>
 
+#include "cli/common/command.h"
 #include "cli/verify/tally.h"
 
 enum { BROKER1 = 1, BROKER2, PRODUCER, CONSUMER };
@@ -127,4 +129,19 @@ Test(kafka_verify, kafka_gets_only_what_the_scenario_sets, .init = begin, .fini 
     free(broker);
     free(producer);
     verify_tally_finish(tally);
+}
+
+Test(kafka_verify, one_figure_or_error_that_differs_fails_the_command, .init = begin, .fini = end)
+{
+    const struct verify_runs models = {&model, 1, 1}, reals = {&real, 1, 1};
+    verify_tally_finish(tally);
+    memcpy(real.figures, model.figures, v.plan->group_count * sizeof *real.figures);
+    model.error_count = 0;
+    cr_redirect_stdout();
+    cr_expect_eq(verify_report(&v, &scenario, &models, &reals, false), EXIT_MET);
+    verify_note_error(&real, "NETWORK_EXCEPTION");
+    cr_expect_eq(verify_report(&v, &scenario, &models, &reals, false), EXIT_UNMET);
+    verify_note_error(&model, "NETWORK_EXCEPTION");
+    real.figures[PRODUCERS][VERIFY_ACKED_LOST] = 0;
+    cr_expect_eq(verify_report(&v, &scenario, &models, &reals, true), EXIT_UNMET);
 }

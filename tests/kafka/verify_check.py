@@ -47,10 +47,11 @@ def test_all_that_cannot_be_played_is_named_at_once():
     faults = [{"at": "7s", "kill": "any"}, {"at": "8s", "clock": {"of": "broker1", "step": "1s"}},
               {"at": "9s", "command": {"of": "broker1", "name": "take_replicas", "argument": "broker2"}}]
     sets = [f"faults={json.dumps(faults)}", "nodes[1].config.kafka.version=kraft-3.6",
-            "nodes[1].config.producer_byte_rate=1000", "nodes[2].config.throughput=1000000"]
+            "nodes[1].config.producer_byte_rate=1000", "nodes[2].config.throughput=1000000",
+            "nodes[2].config.keys=9", "nodes[0].config.topics=--topic orders --config cleanup.policy=compact"]
     done = refused([SCENARIO, "--trust", "--json", *(word for each in sets for word in ("--set", each))],
                    "kill at 7", "clock_step at 8", "take_replicas at 9", "kraft-3.6", "producer_byte_rate",
-                   "records with")
+                   "records with", "compacted topic orders")
     assert all("cannot play" in error["message"] for error in json.loads(done.stdout)["errors"])
 
 

@@ -37,7 +37,7 @@ bool kafka_topic_next(struct kafka_topic_reader *reader, struct kafka_topic_orde
 bool kafka_assignment_next(const char **text, const struct kafka_ids *known,
                            struct kafka_assignment *assignment);
 
-/* One of a topic's own configs as "KEY=VALUE". */
+/* One of a topic's own configs as "KEY=VALUE"; not the dirty ratio, which is no integer. */
 void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, char *text,
                              size_t size_bytes);
 

@@ -82,7 +82,8 @@ class Node:
             for key, _, text in (line.rstrip("\n").partition("=") for line in file if "=" in line):
                 name = RENAMED.get(key, key)
                 value = re.sub(r"\\u(....)", lambda found: chr(int(found[1], 16)), text)
-                (self.own if name.startswith("fallacy.") else self.kafka)[name.removeprefix("fallacy.")] = value
+                settings = self.own if name.startswith("fallacy.") else self.kafka
+                settings[name.removeprefix("fallacy.")] = value
         self.topics = self.own["topic"].replace(",", " ").split()
 
     def number(self, key: str) -> int:
@@ -171,9 +172,10 @@ class Load:
         hot = random.randrange(100) < node.number("hot.key.percent")
         number = 1 if hot else random.randint(1, node.number("keys")) if node.number("keys") else 0
         key = number.to_bytes(8, "little") if number else None
+        parts = (payload, len(payload), key, len(key or b""))
         tell("send", value, node.topics[turn])
         self.sent += 1
-        if rd("produce", topics[turn], ANY_PARTITION, COPY, payload, len(payload), key, len(key or b""), None):
+        if rd("produce", topics[turn], ANY_PARTITION, COPY, *parts, None):
             self.failed, error = True, rd("last_error")
             tell("failed", value, rd("err2name", error).decode())
             if error == FATAL:
@@ -196,7 +198,8 @@ class Load:
                 self.ends_ns = now_ns() + self.node.number("transaction.duration.ms") * 10**6
             while self.sent < due and not (transactional and self.failed):
                 self.send(topics)
-            rd("poll", self.client, max(1, min(50, 500 // self.rate if self.rate and self.sent < most else 50)))
+            wait_ms = 500 // self.rate if self.rate and self.sent < most else 50
+            rd("poll", self.client, max(1, min(50, wait_ms)))
 
 
 class Application:
@@ -227,7 +230,8 @@ class Application:
         node = self.node
         self.client, wanted = connect(CONSUMER, node.kafka), rd("topic_partition_list_new", 1)
         rd("poll_set_consumer", self.client)
-        for name in [f"{topic}:-1" for topic in node.topics] if self.grouped else node.own["assigned"].split():
+        names = [f"{topic}:-1" for topic in node.topics] if self.grouped else node.own["assigned"].split()
+        for name in names:
             rd("topic_partition_list_add", wanted, name.split(":")[0].encode(), int(name.split(":")[1]))
         rd("subscribe" if self.grouped else "assign", self.client, wanted)
         commit, slow, owed_s = node.own["manual_commit"], node.number("slow_records"), 0.0
