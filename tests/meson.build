@@ -231,6 +231,8 @@ if not get_option('core_only')
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
   test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
+  test('kafka_simulated', find_program('python3'), args: [files('kafka/simulated_check.py'), fallacy_exe],
+    protocol: 'tap', timeout: 300, suite: ['short', 'plain'], env: tests_env)
   verify = [files('kafka/verify_check.py'), fallacy_exe]
   test('kafka_verify_command', find_program('python3'), args: verify, protocol: 'tap', suite: 'short',
     env: tests_env)

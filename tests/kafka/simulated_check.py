@@ -53,7 +53,8 @@ def main():
     lines = DATA.with_name("differences.txt").read_text().splitlines()
     known = {words[0]: set(words[1:]) for words in (line.split("#")[0].split() for line in lines) if words}
     data = json.loads(DATA.read_text())
-    data = {name: data[name] for name in WANTED or data}
+    # agreement_check.py has the experiments of real/, which are slow.
+    data = {name: data[name] for name in WANTED or data if WANTED or "/real/" not in name}
     print(f"1..{len(data)}")
     with tempfile.TemporaryDirectory() as folder:
         for number, (name, kafka) in enumerate(data.items(), 1):
