@@ -18,6 +18,39 @@ struct sim_drawn_log {
     int64_t commit; /* The last committed index. */
 };
 
+/* What the live cluster shows of a node. Sets have a bit for each place in its group. */
+struct sim_drawn_node {
+    uint64_t value;   /* Its copy of the register that is asked for. */
+    bool campaigns;   /* It asks for votes, */
+    uint64_t votes;   /* and has those of this set. */
+    uint64_t in_sync; /* Of a leader that keeps such a set of replicas. */
+    /* It waits for a leader since this time, on its own monotonic clock, and gives up between the
+     * other two, which are equal once it has decided. All are 0 if it does not wait. */
+    uint64_t waits_since_ns;
+    uint64_t earliest_ns;
+    uint64_t latest_ns;
+};
+
+enum sim_says {
+    SIM_SAYS_OTHER,
+    SIM_SAYS_VOTE,     /* "Vote for me." */
+    SIM_SAYS_YES,      /* To that. */
+    SIM_SAYS_NO,       /* The same. */
+    SIM_SAYS_LEAD,     /* "You lead now." */
+    SIM_SAYS_WRITE,    /* A client's `value`. */
+    SIM_SAYS_COPY,     /* `value`, the last of those that it passes on. */
+    SIM_SAYS_READ,     /* A question that a read needs answered. */
+    SIM_SAYS_OK,       /* To a write or a copy. */
+    SIM_SAYS_VALUE,    /* To a read: `value`. */
+    SIM_SAYS_REFUSED,  /* To any of these. */
+    SIM_SAYS_REDIRECT, /* "Ask node `value`." */
+};
+
+struct sim_drawn_message {
+    enum sim_says says;
+    uint64_t value;
+};
+
 struct sim_drawing {
     /* Classes of messages, as NULL-terminated prefixes of their names: "vote" includes
      * "vote_reply". All other messages carry data. One kind can describe a shared protocol for
@@ -42,6 +75,16 @@ struct sim_drawing {
     /* Entry `index`, from `first` to `last`; false if it is missing. */
     bool (*entry)(const void *state, const struct sim_env *env, uint32_t partition, int64_t index,
                   struct sim_entry_id *id);
+
+    /* For the live cluster. It runs only built-in kinds, so a plug-in's table may end here. */
+
+    /* `out` is zeroed. */
+    void (*node)(const void *state, const struct sim_env *env, uint64_t key,
+                 struct sim_drawn_node *out);
+    /* A message as its sender made it; `number` is that of struct sim_event's `message_kind`. */
+    struct sim_drawn_message (*message)(uint32_t number, const uint8_t *data, uint32_t size_bytes);
+    /* Without `operation`: the value that an entry writes. */
+    uint64_t (*written)(const struct sim_entry_id *id);
 };
 
 #endif

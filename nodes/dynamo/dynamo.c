@@ -163,6 +163,36 @@ static const struct sim_planted_bug bugs[] = {
          "the rule of DeCandia et al. 2007, section 4.6", "no_lost_writes"},
 };
 
+static void drawn_node(const void *state, const struct sim_env *env, uint64_t key,
+                       struct sim_drawn_node *out)
+{
+    const struct dynamo *d = state;
+    const struct sim_operation read = {.function = SIM_READ, .key = key};
+    out->value = dynamo_newest(dynamo_find(&d->data, dynamo_key(&read)));
+}
+
+static struct sim_drawn_message drawn_message(uint32_t kind, const uint8_t *data,
+                                              uint32_t size_bytes)
+{
+    static const struct {
+        uint8_t says;
+        uint8_t object_at; /* In words, after the kind and those of enum dynamo_message; 0: none. */
+    } forms[DYNAMO_TRIAL + 1] = {
+        [DYNAMO_PUT] = {SIM_SAYS_COPY, 4},    [DYNAMO_PUT_RESULT] = {SIM_SAYS_OK},
+        [DYNAMO_GET] = {SIM_SAYS_READ},       [DYNAMO_GET_RESULT] = {SIM_SAYS_VALUE, 2},
+        [DYNAMO_REPAIR] = {SIM_SAYS_COPY, 2}, [DYNAMO_HANDOFF] = {SIM_SAYS_COPY, 2},
+    };
+    uint64_t words[64];
+    const uint32_t first = forms[kind].object_at;
+    uint32_t count = 0;
+    for (; first && count < 64 && first + count + 1 < size_bytes / 8; count++) {
+        words[count] = sim_get64(data + 8 * (size_t)(first + count));
+    }
+    const struct dynamo_object *object = count ? dynamo_object_at(words, count) : NULL;
+    return (struct sim_drawn_message){first && !object ? SIM_SAYS_OTHER : forms[kind].says,
+                                      object ? dynamo_newest(object) : 0};
+}
+
 const struct sim_node_kind dynamo_kind = {
     .name = "dynamo",
     .summary = "A leaderless store with tunable quorums, like Dynamo, Riak and Cassandra. It does "
@@ -191,6 +221,8 @@ const struct sim_node_kind dynamo_kind = {
     .objects = 1U << SIM_OBJECT_REGISTER | 1U << SIM_OBJECT_LIST | 1U << SIM_OBJECT_SET |
                1U << SIM_OBJECT_COUNTER,
     .drawing = &(const struct sim_drawing){.keep_alive = STORE_NAMES("gossip"),
-                                           .periodic = STORE_NAMES("tree")},
+                                           .periodic = STORE_NAMES("tree"),
+                                           .node = drawn_node,
+                                           .message = drawn_message},
     .configuration = &dynamo_configuration,
 };

@@ -268,6 +268,48 @@ static const struct sim_operation *drawn_operation(const void *state, uint64_t i
     return store_of_client(&pb_entry(state, index)->operation);
 }
 
+static void drawn_node(const void *state, const struct sim_env *env, uint64_t key,
+                       struct sim_drawn_node *out)
+{
+    const struct pb *p = state;
+    const struct pb_monitor *m = &p->monitor;
+    const uint64_t patience_ns = (uint64_t)sim_setting(env, PB_DOWN_AFTER);
+    out->value = kv_get(&p->store.kv, key);
+    out->campaigns = m->phase == PB_CAMPAIGNING;
+    out->votes = out->campaigns ? m->votes : 0;
+    if (!p->primary.active && sim_setting(env, PB_FAILOVER) != PB_BY_LEASE &&
+        m->trusted_until_ns >= patience_ns) {
+        out->waits_since_ns = m->trusted_until_ns - patience_ns;
+        out->earliest_ns = out->latest_ns = m->trusted_until_ns;
+    }
+}
+
+static struct sim_drawn_message drawn_message(uint32_t kind, const uint8_t *data,
+                                              uint32_t size_bytes)
+{
+    /* Without the kind, the epoch and the checksum. */
+    struct store_packet packet = {.at = data + 16, .left = size_bytes / 8 - 3};
+    struct sim_drawn_message out = {0};
+    if (kind == PB_APPEND) {
+        uint64_t head[3];
+        store_take_words(&packet, head, 3);
+        while (packet.left > 0) {
+            (void)store_take(&packet);
+            const struct sim_operation operation = store_take_operation(&packet);
+            if (operation.function == SIM_WRITE) {
+                out = (struct sim_drawn_message){SIM_SAYS_COPY, operation.value};
+            }
+        }
+    } else if (kind == PB_APPEND_RESULT) {
+        out.says = store_take(&packet) ? SIM_SAYS_OK : SIM_SAYS_REFUSED;
+    } else if (kind == PB_VOTE || kind == PB_VOTE_RESULT) {
+        out.says = kind == PB_VOTE ? SIM_SAYS_VOTE : SIM_SAYS_YES;
+    } else if (kind == PB_PROMOTE) {
+        out.says = SIM_SAYS_LEAD;
+    }
+    return out;
+}
+
 static const struct sim_drawing drawing = {
     .election = STORE_NAMES("is_down", "vote", "fence", "promote", "resign"),
     .keep_alive = STORE_NAMES("probe", "status", "renew_lease", "lease_result"),
@@ -275,6 +317,8 @@ static const struct sim_drawing drawing = {
     .operation = drawn_operation,
     .partition = drawn_log,
     .entry = drawn_entry,
+    .node = drawn_node,
+    .message = drawn_message,
 };
 
 static const struct sim_protocol *const protocols[] = {&protocol, NULL};

@@ -159,11 +159,31 @@ static const struct sim_operation *operation_at(const void *state, uint64_t inde
     return operation->function < SIM_FUNCTION_COUNT ? operation : NULL;
 }
 
+static void drawn_node(const void *state, const struct sim_env *env, uint64_t key,
+                       struct sim_drawn_node *out)
+{
+    const struct raft *r = state;
+    out->value = kv_get(&r->kv, key);
+    out->campaigns = r->role == SIM_ROLE_CANDIDATE;
+    for (uint32_t i = 0; out->campaigns && i < r->member_count && i < 64; i++) {
+        out->votes |= (uint64_t)r->peers[i].granted << i;
+    }
+    if (r->role != SIM_ROLE_LEADER) {
+        const uint64_t since_ns = r->election_base_ns;
+        const bool drawn = r->election_drawn_ns == since_ns;
+        out->waits_since_ns = since_ns;
+        out->earliest_ns = since_ns + (drawn ? r->election_timeout_ns : r->config.election_low_ns);
+        out->latest_ns = drawn ? out->earliest_ns : since_ns + r->config.election_high_ns;
+    }
+}
+
 static const struct sim_drawing drawing = {
     .election = (const char *const[]){"pre_vote", "request_vote", "timeout_now", NULL},
     .keep_alive = (const char *const[]){"heartbeat", NULL},
     .periodic = (const char *const[]){"append_entries", NULL},
     .operation = operation_at,
+    .node = drawn_node,
+    .message = raft_drawn_message,
 };
 
 const struct sim_node_kind raft_kind = {

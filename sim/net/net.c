@@ -162,6 +162,7 @@ static inline void account(struct sim_world *world, struct sim_link *link,
         metrics->messages_retransmitted += (m->fate & SIM_FATE_RETRANSMITTED) != 0;
         metrics->forged_sent += is_forged(m);
     }
+    world->sent = m;
     sim_world_record(world, SIM_REC_SEND, m->from, m->to, m->kind, m->size_bytes,
                      m->ordinal << 8 | m->fate, m->digest);
 }

@@ -52,6 +52,17 @@ bool sim_inspect_entry(const struct sim_world *world, uint32_t node, uint32_t nu
 const struct sim_operation *sim_inspect_operation(const struct sim_world *world, uint32_t node,
                                                   int64_t index);
 
+/* The value that such an entry writes to a register; 0: none. */
+uint64_t sim_inspect_written(const struct sim_world *world, uint32_t node, uint32_t number,
+                             int64_t index);
+
+/* With true times. All zero if the node is down, or its kind does not tell. Built-in kinds only,
+ * like the next. */
+struct sim_drawn_node sim_inspect_node(const struct sim_world *world, uint32_t node, uint64_t key);
+/* For a sink that gets a record of kind SEND. The answer to a client is SIM_SAYS_VALUE if it is ok.
+ */
+struct sim_drawn_message sim_inspect_message(const struct sim_world *world);
+
 const struct sim_clock *sim_inspect_clock(const struct sim_world *world, uint32_t node);
 uint64_t sim_inspect_cost_nano_dollars(const struct sim_world *world);
 

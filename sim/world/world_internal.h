@@ -249,10 +249,11 @@ struct sim_world {
     uint32_t current;      /* Node whose code runs, or SIM_NOBODY. */
     uint8_t answering;     /* The class of its first message to each peer: enum sim_keep_alive. */
     uint8_t sending;       /* The class of the message being sent. */
-    char last_words[400];  /* The message of sim_fail(). */
-    char *notes;           /* Lines of sim_note(); NULL: none. */
-    bool real_clock;       /* sim_uses_real_clock() was called. */
-    uint8_t transport;     /* Its enum sim_transport, if the sender chose one. */
+    const struct sim_message *sent; /* Valid while a sink gets the record of its sending. */
+    char last_words[400];           /* The message of sim_fail(). */
+    char *notes;                    /* Lines of sim_note(); NULL: none. */
+    bool real_clock;                /* sim_uses_real_clock() was called. */
+    uint8_t transport;              /* Its enum sim_transport, if the sender chose one. */
     bool ended;
     bool out_of_memory;
     bool faults_due; /* Faults tied to calls strike when this step ends. */

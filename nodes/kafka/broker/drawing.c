@@ -94,6 +94,48 @@ static bool log_view(const void *state, uint32_t number, struct sim_log_view *ou
 const struct sim_logs kafka_logs = {"partition", partition_count, log_view, log_entry,
                                     stored_alike};
 
+/* The value of a record of `kafka_table`, which has its key in the top 16 bits. */
+static uint64_t written(const struct sim_entry_id *id)
+{
+    return id->digest << 16 >> 16;
+}
+
+/* Of the first partition. Its value is that of the last record, committed or not. */
+static void drawn_node(const void *state, const struct sim_env *env, uint64_t key,
+                       struct sim_drawn_node *out)
+{
+    const struct kafka_slot *slot = partition_count(state) ? kafka_slot(state, 0) : NULL;
+    struct sim_entry_id id;
+    if (slot) {
+        const struct kafka_replica *r = &slot->replica;
+        const bool any = r->log.leo > r->log.start && entry(state, env, 0, r->log.leo - 1, &id);
+        out->value = any ? written(&id) : 0;
+        out->in_sync = r->role == KAFKA_LEADER ? r->isr : 0;
+    }
+}
+
+static struct sim_drawn_message drawn_message(uint32_t message, const uint8_t *data,
+                                              uint32_t size_bytes)
+{
+    enum { FIRST_ERROR_AT = 12 }; /* After the request's number, its throttle and a partition. */
+    struct sim_drawn_message out = {message == KAFKA_FETCH ? SIM_SAYS_OK : SIM_SAYS_OTHER, 0};
+    if (message == KAFKA_PRODUCE_RESPONSE && size_bytes >= FIRST_ERROR_AT + 4) {
+        out.says = sim_get32(data + FIRST_ERROR_AT) ? SIM_SAYS_REFUSED : SIM_SAYS_OK;
+    }
+    /* Batches are found by their checksums, whatever fields the request has around them. */
+    const bool has_records = message == KAFKA_PRODUCE || message == KAFKA_FETCH_RESPONSE;
+    for (uint32_t at = 0; has_records && at + KAFKA_BATCH_HEADER < size_bytes; at += 4) {
+        struct node_in in = node_in(data + at, size_bytes - at);
+        struct kafka_batch batch;
+        if (kafka_batch_read(&in, &batch)) {
+            const struct sim_entry_id last = {0, kafka_batch_value(&batch, batch.count - 1)};
+            out.says = message == KAFKA_PRODUCE ? SIM_SAYS_WRITE : SIM_SAYS_COPY;
+            out.value = written(&last);
+        }
+    }
+    return out;
+}
+
 const struct sim_drawing kafka_drawing = {
     .election = (const char *const[]){"Vote", "BeginQuorumEpoch", "EndQuorumEpoch", "ElectLeaders",
                                       "LeaderAndIsr", NULL},
@@ -102,4 +144,7 @@ const struct sim_drawing kafka_drawing = {
     .partition_count = partition_count,
     .partition = partition,
     .entry = entry,
+    .node = drawn_node,
+    .message = drawn_message,
+    .written = written,
 };

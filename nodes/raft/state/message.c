@@ -133,3 +133,27 @@ bool raft_receive(const struct raft *r, const struct sim_event *event, struct ra
         kind == RAFT_APPEND_ENTRIES ? (uint64_t)message->flags * RAFT_ENTRY_BYTES : 0;
     return message->entries_bytes == entry_bytes;
 }
+
+struct sim_drawn_message raft_drawn_message(uint32_t kind, const uint8_t *bytes,
+                                            uint32_t size_bytes)
+{
+    const uint32_t flags = sim_get32(bytes + 4);
+    struct sim_drawn_message out = {0};
+    if (kind == RAFT_REQUEST_VOTE) {
+        out.says = SIM_SAYS_VOTE;
+    } else if (kind == RAFT_REQUEST_VOTE_REPLY) {
+        out.says = flags & RAFT_FLAG_GRANTED ? SIM_SAYS_YES : SIM_SAYS_NO;
+    } else if (kind == RAFT_APPEND_ENTRIES_REPLY) {
+        out.says = flags & RAFT_FLAG_MATCHED ? SIM_SAYS_OK : SIM_SAYS_REFUSED;
+    } else if (kind == RAFT_HEARTBEAT || kind == RAFT_HEARTBEAT_REPLY) {
+        out.says = kind == RAFT_HEARTBEAT ? SIM_SAYS_READ : SIM_SAYS_OK;
+    }
+    for (uint32_t i = 0; kind == RAFT_APPEND_ENTRIES && i < flags; i++) {
+        struct raft_entry entry;
+        if (raft_decode_entry(&entry, bytes + RAFT_APPEND_BYTES, i) &&
+            entry.operation.function == SIM_WRITE) {
+            out = (struct sim_drawn_message){SIM_SAYS_COPY, entry.operation.value};
+        }
+    }
+    return out;
+}

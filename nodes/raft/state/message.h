@@ -3,6 +3,7 @@
 #define NODES_RAFT_MESSAGE_H
 
 #include "nodes/raft/state/log.h"
+#include "sim/drawing.h"
 
 enum raft_message_kind {
     RAFT_PRE_VOTE,
@@ -56,5 +57,8 @@ bool raft_receive(const struct raft *r, const struct sim_event *event,
                   struct raft_message *message);
 /* Read entry `i` of a received append_entries. */
 bool raft_decode_entry(struct raft_entry *entry, const uint8_t *entries, uint32_t i);
+/* `message` of struct sim_drawing. */
+struct sim_drawn_message raft_drawn_message(uint32_t kind, const uint8_t *bytes,
+                                            uint32_t size_bytes);
 
 #endif
