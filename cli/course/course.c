@@ -18,6 +18,7 @@ struct course {
     const char *folder;
     cJSON *tree;
     const cJSON *lessons;
+    int first; /* The number of the first lesson. */
     struct course_mode mode;
 };
 
@@ -95,7 +96,7 @@ static int worse(int a, int b)
 
 static int show_lesson(const struct course *c, int number)
 {
-    const cJSON *lesson = cJSON_GetArrayItem(c->lessons, number - 1);
+    const cJSON *lesson = cJSON_GetArrayItem(c->lessons, number - c->first);
     char path[COURSE_PATH_MAX];
     int code = EXIT_MET;
     print_heading(lesson, number);
@@ -127,7 +128,7 @@ static int show_lesson(const struct course *c, int number)
 
 static int list_lesson(const struct course *c, int number)
 {
-    const cJSON *lesson = cJSON_GetArrayItem(c->lessons, number - 1);
+    const cJSON *lesson = cJSON_GetArrayItem(c->lessons, number - c->first);
     int code = EXIT_MET;
     print_heading(lesson, number);
     for (const cJSON *name = course_first(lesson, "scenarios"); name; name = name->next) {
@@ -169,24 +170,26 @@ static int present(struct course *c, const char *word)
 {
     c->lessons = course_member(c->tree, "lessons");
     c->mode.print = word || c->mode.teacher;
-    const int count = cJSON_GetArraySize(c->lessons);
+    c->first = course_first_number(c->tree);
+    const int last = c->first + cJSON_GetArraySize(c->lessons) - 1;
     if (word) {
         uint64_t chosen;
-        if (!options_u64(word, &chosen) || chosen < 1 || chosen > (uint64_t)count) {
-            errors_add("there is no lesson \"%s\"; expected 1 to %d, or a file", word, count);
+        if (!options_u64(word, &chosen) || chosen < (uint64_t)c->first || chosen > (uint64_t)last) {
+            errors_add("there is no lesson \"%s\"; expected %d to %d, or a file", word, c->first,
+                       last);
             return EXIT_INPUT;
         }
         return show_lesson(c, (int)chosen);
     }
     int code = EXIT_MET;
-    for (int number = 1; number <= count; number++) {
+    for (int number = c->first; number <= last; number++) {
         code = worse(code, c->mode.print ? show_lesson(c, number) : list_lesson(c, number));
     }
     if (c->mode.run && code == EXIT_MET) {
         print_all_met();
     } else if (!c->mode.run && !c->mode.print) {
-        printf("\nNext: %s course 1\nIn a browser: %s page --out playground.html\n",
-               shell_program(), shell_program());
+        printf("\nNext: %s course %d\nIn a browser: %s page --out playground.html\n",
+               shell_program(), c->first, shell_program());
     }
     return code;
 }

@@ -33,6 +33,12 @@ static inline const cJSON *course_first(const cJSON *object, const char *key)
     return member ? member->child : NULL;
 }
 
+/* The number of a course's first lesson: 0 if it has "from_zero", else 1. */
+static inline int course_first_number(const cJSON *course)
+{
+    return !cJSON_IsTrue(course_member(course, "from_zero"));
+}
+
 /* What to do with the steps of a lesson. */
 struct course_mode {
     bool print;

@@ -119,6 +119,9 @@ static void print_question(const cJSON *step)
                    course_text(course_member(step, kinds[i])));
         }
     }
+    if (course_member(step, "terms")) {
+        printf(INDENT "%s\n", course_text(course_member(step, "terms")));
+    }
     int number = 0;
     for (const cJSON *choice = course_first(step, "choices"); choice; choice = choice->next) {
         printf(INDENT "%d) %s\n", ++number, course_text(choice));
@@ -128,7 +131,10 @@ static void print_question(const cJSON *step)
     }
     for (const cJSON *knob = course_first(step, "knobs"); knob; knob = knob->next) {
         char *values = cJSON_PrintUnformatted(knob);
-        printf(INDENT "  %s to one of %s\n", knob->string, values ? values : "");
+        const cJSON *names = course_member(course_member(step, "names"), knob->string);
+        const char *name = course_text(names && names->child ? names->child : names);
+        printf(INDENT "  %s%s%s to one of %s\n", name, name[0] ? ": " : "", knob->string,
+               values ? values : "");
         cJSON_free(values);
     }
     if (course_member(step, "faults")) {

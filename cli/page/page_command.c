@@ -37,7 +37,7 @@ static bool add_native(struct playground *p, cJSON *entry, struct scenario *scen
 /* If the scenario is part of the course, add its lesson and its place in the reading order. */
 static void add_lesson(const struct playground *p, cJSON *entry, const char *path)
 {
-    int number = 0;
+    int number = course_first_number(p->course) - 1;
     int order = 0;
     for (const cJSON *lesson = course_first(p->course, "lessons"); lesson; lesson = lesson->next) {
         number++;
@@ -64,6 +64,7 @@ static bool load_course(struct playground *p)
         return true;
     }
     p->course = course_load(p->folder);
+    cJSON_AddItemToObject(p->html.manifest, "course", cJSON_Duplicate(p->course, true));
     return p->course != NULL;
 }
 
@@ -146,7 +147,7 @@ int command_page(int argc, char **argv)
         p.prefix = "scenarios/";
     }
     const bool complete =
-        page_html_open(&p.html, out) && load_course(&p) && add_folder(&p, p.folder, 0);
+        page_html_open(&p.html, out, true) && load_course(&p) && add_folder(&p, p.folder, 0);
     if (complete && p.count == 0) {
         errors_add("there are no scenarios in %s", p.folder);
     }

@@ -224,7 +224,7 @@ int command_report(int argc, char **argv)
                !options_is_scenario(other)) {
         errors_add("--seed and --set apply only to a scenario; a recording has its own");
     } else {
-        const bool complete = page_html_open(&report.html, out) && add_file(&report, file) &&
+        const bool complete = page_html_open(&report.html, out, false) && add_file(&report, file) &&
                               (!other || add_file(&report, other));
         code = page_embed_finish(&report.html, out, complete) ? EXIT_MET : EXIT_INPUT;
     }

@@ -1,14 +1,18 @@
 import { defineConfig } from 'vite';
 import { singleFile } from './tools/single-file';
 
-export default defineConfig({
-  plugins: [singleFile('src/index.html')],
+// The mode "page" builds the frame of a report. "playground" adds the live cluster and the course.
+export default defineConfig(({ mode }) => ({
+  plugins: [singleFile('src/index.html', `${mode}.html`)],
   build: {
     target: 'es2022',
     minify: 'terser',
     terserOptions: { compress: { passes: 2 } },
-
+    emptyOutDir: false,
     reportCompressedSize: false,
-    rollupOptions: { input: 'src/main.tsx', output: { format: 'iife' } },
+    rollupOptions: {
+      input: mode === 'playground' ? 'src/playground.tsx' : 'src/main.tsx',
+      output: { format: 'iife' },
+    },
   },
-});
+}));

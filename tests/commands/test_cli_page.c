@@ -12,7 +12,8 @@ static void make_page(void)
     make_folder();
     setenv("FALLACY_PAGE", folder, 1);
     shell("cd $D && echo '<body><!--fallacy:data--></body>' >page.html && echo ' echo ' >kinds.txt "
-          "&& echo module >simulator.wasm.zlib");
+          "&& echo module >simulator.wasm.zlib && cp page.html playground.html "
+          "&& cp simulator.wasm.zlib playground.wasm.zlib");
 }
 
 TestSuite(cli_page, .init = make_page, .fini = remove_folder);

@@ -20,14 +20,14 @@ Test(course, every_lesson_has_all_kinds_of_steps_and_says_what_comes_next)
 {
     EXPECT_EXIT(0, "course", "16. Event sourcing", "scenarios/cap/same_cut_three_stores.json",
                 "Next");
-    for (int lesson = 1; lesson <= 16; lesson++) {
+    for (int lesson = 0; lesson <= 16; lesson++) {
         char command[32];
         (void)snprintf(command, sizeof command, "course %d", lesson);
         EXPECT_EXIT(0, command, "  predict ", "  run ", "  see ", "  change ", "  task ", "Next");
         cr_expect(!strstr(output, "Solution:") && !strstr(output, "is correct."), "lesson %d",
                   lesson);
     }
-    EXPECT_EXIT(2, "course 17", "expected 1 to 16");
+    EXPECT_EXIT(2, "course 17", "expected 0 to 16");
 }
 
 Test(course, names_every_incident_and_only_files_that_exist)
@@ -96,6 +96,9 @@ Test(course, names_the_step_that_has_a_mistake)
         {"/solution/s/150ms/160ms/", "step 3: its \"solution\" may only"},
         {"s/follower/folower/", "step 4: its \"solution\" causes"},
         {"s/\"faults\": 1/\"faults\": 0/", "step 4: its \"solution\" may only"},
+        {"s/\"change\"/\"run\"/", "\"set\" needs \"change\""},
+        {"s/\"change\"/\"show\": [\"all\"], &/", "an array of servers, timers"},
+        {"s/\"change\"/\"names\": {\"a\": 1}, &/", "a name, or an array of names"},
         {"s/faults.1./faults[0]/", "step 4: its \"solution\" may only"},
     };
     for (size_t i = 0; i < sizeof scripts_and_messages / sizeof *scripts_and_messages; i++) {

@@ -52,12 +52,13 @@ static bool say_not_built(const struct page_html *html)
         html->folder ? html->folder : "this program's source tree or installation");
 }
 
-bool page_html_open(struct page_html *html, const char *out)
+bool page_html_open(struct page_html *html, const char *out, bool playground)
 {
     const char *given = getenv("FALLACY_PAGE");
     size_t size_bytes;
-    *html = (struct page_html){.folder = given ? strdup(given) : page_find_data("build-page")};
-    html->page = read_part(html, "page.html", &size_bytes);
+    *html = (struct page_html){.folder = given ? strdup(given) : page_find_data("build-page"),
+                               .playground = playground};
+    html->page = read_part(html, playground ? "playground.html" : "page.html", &size_bytes);
     html->kinds = read_part(html, "kinds.txt", &size_bytes);
     if (!html->page || !html->kinds || !strstr(html->page, marker)) {
         return say_not_built(html);
@@ -145,7 +146,8 @@ bool page_html_add_trace(struct page_html *html, cJSON *entry, const struct page
 static bool put_simulator(struct page_html *html)
 {
     size_t size_bytes;
-    char *module = read_part(html, "simulator.wasm.zlib", &size_bytes);
+    char *module = read_part(
+        html, html->playground ? "playground.wasm.zlib" : "simulator.wasm.zlib", &size_bytes);
     if (!module) {
         return say_not_built(html);
     }

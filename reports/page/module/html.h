@@ -13,13 +13,14 @@ struct page_html {
     char *kinds;  /* the node kinds of its simulator, each between spaces. */
     struct output output;
     bool opened;
+    bool playground; /* Its script and its simulator include the live cluster. */
     cJSON *manifest; /* `Manifest` in reports/page/src/engine/manifest.ts; the caller fills it. */
     bool needs_simulator;
     uint32_t trace_count;
 };
 
 /* Find the built page and begin the file `out`. Call page_html_close() in either case. */
-SIM_NODISCARD bool page_html_open(struct page_html *html, const char *out);
+SIM_NODISCARD bool page_html_open(struct page_html *html, const char *out, bool playground);
 /* Complete the file, or with `complete` false leave an older one as it is. False if no file was
  * written. */
 SIM_NODISCARD bool page_html_close(struct page_html *html, bool complete);

@@ -27,7 +27,7 @@ page_libraries = [
     override_options: ['optimization=2'], include_directories: root_inc),
   static_library('warm', page_warm, c_args: page_args + '-flto', include_directories: root_inc),
   static_library('cold', page_cold, c_args: [page_args, nodes_args], include_directories: root_inc),
-  static_library('entry', 'module.c', 'platform.c', scenarios_portable, reports_portable, scenario_data,
+  static_library('entry', 'platform.c', scenarios_portable, reports_portable, scenario_data,
     c_args: page_args + '-Oz', include_directories: root_inc),
   page_cjson,
 ]
@@ -38,9 +38,11 @@ foreach library : page_libraries
   page_objects += library.extract_all_objects(recursive: true)
 endforeach
 # The limit on the size of a report is for Raft alone, so a test measures raft_only.
-foreach name, kinds : {'simulator': nodes_args, 'raft_only': '-DFALLACY_KINDS=KIND(raft)'}
-  executable(name, '../../../nodes/registry.c', name_suffix: 'wasm', objects: page_objects,
-    include_directories: root_inc, c_args: kinds,
+# Only the playground has the live cluster; the linker drops film.c from the others.
+foreach name, choices : {'simulator': nodes_args, 'raft_only': '-DFALLACY_KINDS=KIND(raft)',
+                         'playground': [nodes_args, '-DPAGE_PLAYGROUND']}
+  executable(name, '../../../nodes/registry.c', 'module.c', 'film.c', name_suffix: 'wasm',
+    objects: page_objects, include_directories: root_inc, c_args: [page_args, '-Oz', choices],
     link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
                 '-Wl,--max-memory=2147483648', '-Wl,-mllvm,-inline-threshold=30'])
 endforeach

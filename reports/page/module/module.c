@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "reports/page/module/film.h"
 #include "reports/page/module/session.h"
 #include "reports/story/result_json.h"
 
@@ -118,3 +119,11 @@ bool page_inevitable(void)
     cJSON *curve = page_session_inevitable(&session);
     return answer_json(curve ? curve : cJSON_CreateNull());
 }
+
+#ifdef PAGE_PLAYGROUND
+bool page_film(double from_ns)
+{
+    char *text = page_film_take(&session, from_ns > 0 ? (uint64_t)from_ns : 0);
+    return text ? answer(text, strlen(text)) : fail();
+}
+#endif

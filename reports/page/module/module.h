@@ -35,6 +35,9 @@ bool PAGE_EXPORT(page_record)(void);
 bool PAGE_EXPORT(page_seek)(double time_ns, uint32_t event);
 /* Output: the curve of `explain --inevitable` as JSON, or null. */
 bool PAGE_EXPORT(page_inevitable)(void);
+/* Only in playground.wasm. Run to the end. Output: the film (film.h), with the messages and timers
+ * from `from_ns` on. */
+bool PAGE_EXPORT(page_film)(double from_ns);
 
 /* Called every few thousand events. */
 void PAGE_IMPORT(host_progress)(double now_ns, double events);

@@ -70,6 +70,15 @@ bool page_session_judge(struct page_session *s)
     return restart(s, NULL) && run_until(s, SIM_NEVER);
 }
 
+bool page_session_watch(struct page_session *s, const struct sim_sink *sink)
+{
+    if (!restart(s, NULL)) {
+        return false;
+    }
+    sim_world_set_sink(s->world, sink);
+    return run_until(s, SIM_NEVER);
+}
+
 /* The violated check that the scenario demonstrates, else the earliest one. Bounds have no causes.
  */
 static const struct sim_plan_check *find_violation(struct page_session *s)

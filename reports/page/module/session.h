@@ -37,6 +37,8 @@ void page_session_release(struct page_session *session);
 
 /* Run to the end without a trace. `world` then has the result. */
 SIM_NODISCARD bool page_session_judge(struct page_session *session);
+/* The same with a sink, which may read `world`. */
+SIM_NODISCARD bool page_session_watch(struct page_session *session, const struct sim_sink *sink);
 /* Run to the end and complete `capture.trace`. */
 SIM_NODISCARD bool page_session_record(struct page_session *session);
 

@@ -1,19 +1,6 @@
-import { render } from 'preact';
+// The script of a report.
+import { readLink } from './link/link';
 import { App } from './shell/App';
-import { followScreen } from './state/screen';
-import { report, start } from './state/session';
-import './styles/base.css';
-import './styles/shell.css';
-import './styles/diagram.css';
-import './styles/panels.css';
-import './styles/phone.css';
-import './styles/print.css';
+import { mount } from './shell/mount';
 
-followScreen();
-start().catch(report);
-// A canvas does not redraw its text when a font arrives.
-Promise.allSettled([...document.fonts].map((font) => font.load())).then(() => {
-  const root = document.getElementById('page') as HTMLElement;
-  root.replaceChildren();
-  render(<App />, root);
-});
+mount(<App />, readLink);

@@ -2,9 +2,10 @@
 // something only on an idle machine, so a missed time is printed and fails nothing.
 
 import { loadavg } from 'node:os';
-import { sum } from '../src/base/collections';
+import { range, sum } from '../src/base/collections';
 import { quantile } from '../src/base/statistics';
-import { fallacy, fileOf, INCIDENT, TWIN, written } from './program';
+import { SYSTEM_KEYS } from '../src/live/systems';
+import { fallacy, fileOf, INCIDENT, playground, TWIN, written } from './program';
 import { type Reader, test } from './reader';
 
 const median = (values: number[]) => quantile(values, 0.5) ?? Number.NaN;
@@ -163,5 +164,68 @@ test('speed of the simulator', async ({ reader }) => {
     median(percents),
     '% of the native time',
     200,
+  );
+});
+
+test('live cluster', async ({ browser }) => {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  const opening = [];
+  for (let i = 0; i < 3; i++) {
+    await page.goto('about:blank');
+    await page.goto(`file://${playground()}`, { waitUntil: 'commit' });
+    opening.push(
+      await page.evaluate(async () => {
+        while (!Number.parseFloat(document.querySelector('.clock time')?.textContent ?? ''))
+          await new Promise(requestAnimationFrame);
+        return performance.now();
+      }),
+    );
+  }
+  print('from opening the file until the cluster moves', median(opening), 'ms', 1000);
+
+  async function open(link: string) {
+    await page.goto(`file://${playground()}#${link}`);
+    await page.waitForTimeout(1000);
+    await page.waitForFunction(() => !document.querySelector('[aria-busy=true]'));
+  }
+  /** Until the frame after the one that shows the server's new state. */
+  const click = () =>
+    page.evaluate(async () => {
+      const server = document.querySelector('[data-server=n3]') as Element;
+      const wasDown = server.matches('.down');
+      const before = performance.now();
+      server.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+      while (server.matches('.down') === wasDown) await new Promise(requestAnimationFrame);
+      await new Promise((resume) => setTimeout(resume));
+      return performance.now() - before;
+    });
+  for (const system of SYSTEM_KEYS) {
+    for (const [minutes, mostMs] of [
+      [1, 100],
+      [10, 250],
+    ]) {
+      const writes = range(10 * minutes).map((i) => `${6000 * i + 500}-write-A-n1`);
+      await open(`live=${system}&do=${writes.join('_')}&t=${60_000 * minutes}`);
+      const times = [];
+      for (let i = 0; i < 15; i++) {
+        times.push(await click());
+        await page.waitForFunction(() => !document.querySelector('[aria-busy=true]'));
+      }
+      print(`${system}, from click to picture after ${minutes} min`, median(times), 'ms', mostMs);
+    }
+  }
+
+  await open('live=raft&servers=9&do=300-write-A-n1_330-write-B-n7_400-crash-n1&t=290');
+  await page.keyboard.press(' ');
+  const frames = await page.evaluate(async () => {
+    let count = 0;
+    for (const end = performance.now() + 10_000; performance.now() < end; count++)
+      await new Promise(requestAnimationFrame);
+    return count;
+  });
+  print(
+    'nine servers, through writes and an election; the target is 60',
+    frames / 10,
+    'frames a second',
   );
 });

@@ -12,7 +12,15 @@ async function changed(reader: Reader, lesson: string) {
 }
 
 const VIEWS: Record<string, (reader: Reader) => Promise<void>> = {
-  catalogue: (reader) => reader.open(''),
+  live: (reader) => reader.open('live=raft&t=159'),
+  live_pair: (reader) =>
+    reader.open('live=raft&beside=leaderless&do=500-split-n1-n2-A_1200-write-B-n4_1500-read-A-n1'),
+  live_kafka: (reader) =>
+    reader.open('live=kafka&acks=1&do=300-write-A-n1_500-split-n1-n2-A_600-write-A-n1'),
+  live_map: (reader) => reader.open('live=leaderless&apart=world&do=2400-write-A-n1&t=2480'),
+  live_lesson: (reader) => reader.open('run=live/one_election_one_write&step=8'),
+  course: (reader) => reader.open('course'),
+  catalogue: (reader) => reader.open('scenarios'),
   incident: (reader) => reader.open(`run=${INCIDENT}&run2=${TWIN}`),
   library: (reader) => reader.open('run=libraft/over_ack'),
   kafka: (reader) => reader.open(`run=${KAFKA}`),

@@ -43,6 +43,13 @@ export class Reader {
     await this.settled();
   }
 
+  async type(...keys: string[]) {
+    for (const key of keys) {
+      await this.page.keyboard.press(key);
+      await this.settled();
+    }
+  }
+
   async copy(name: string): Promise<string> {
     await this.page.evaluate(() => navigator.clipboard.writeText(''));
     await this.press(name);
@@ -78,7 +85,7 @@ export const test = base.extend<{ reader: Reader }, { tab: Page }>({
     await use(tab);
     for (const event of ['console', 'pageerror', 'request', 'dialog'])
       tab.removeAllListeners(event);
-    if (tab.url().includes('playground')) await tab.evaluate(() => location.assign('#')); // The first page keeps no state of a run.
+    if (tab.url().includes('playground')) await tab.evaluate(() => location.assign('#scenarios')); // The list keeps no state of a run.
   },
   reader: async ({ page }, use) => {
     const complaints: string[] = [];

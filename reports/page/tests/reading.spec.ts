@@ -8,14 +8,14 @@ test('a violation opens at its moment, with diverging logs and its likelihood', 
   reader,
   page,
 }) => {
-  await reader.open('');
+  await reader.open('scenarios');
   await reader.part('Search the scenarios').fill('R25');
   await page.getByRole('link').first().click();
   await expect(reader.headline).toContainText('Match honest is violated: n2');
   expect(await reader.timeMs()).toBe(443);
   await expect(reader.part('State').locator('.diverges')).toHaveCount(1);
   await expect(page.locator('.miniature').last()).toBeVisible();
-  await reader.part('Likelihood').getByRole('button', { name: 'every reseeded run' }).click();
+  await reader.part('Likelihood').getByRole('button', { name: 'Nearly certain' }).click();
   expect(await reader.timeMs()).toBe(0);
   await expect(reader.part('State').locator('.entry')).toHaveCount(0);
   await page.keyboard.press('l');

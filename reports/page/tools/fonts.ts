@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import subsetFont from 'subset-font';
 
 const ASCII = String.fromCharCode(...Array.from({ length: 95 }, (_, i) => 32 + i));
-const CHARACTERS = `${ASCII}\u00a0µ·×–−‘’“”…‹›`;
+const CHARACTERS = `${ASCII}\u00a0µ·×–−‘’“”…‹›ã`;
 
 const FONTS = [
   { family: 'Inter', name: 'inter', min: 400, max: 600 },

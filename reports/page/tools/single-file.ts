@@ -39,7 +39,7 @@ function policy(scripts: string[]): string {
   ].join('; ');
 }
 
-export function singleFile(templatePath: string): Plugin {
+export function singleFile(templatePath: string, fileName: string): Plugin {
   return {
     name: 'single-file',
     enforce: 'post',
@@ -61,7 +61,7 @@ export function singleFile(templatePath: string): Plugin {
       const template = await readFile(templatePath, 'utf8');
       // The byte order mark overrules a web server that announces another encoding.
       const source = `\ufeff${template.replace(/<!--build:(\w+)-->/g, (_, part) => parts[part])}`;
-      this.emitFile({ type: 'asset', fileName: 'index.html', source });
+      this.emitFile({ type: 'asset', fileName, source });
     },
   };
 }

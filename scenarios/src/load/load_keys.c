@@ -237,12 +237,20 @@ static const struct sim_knob lesson_step_keys[] = {
     KEY_WITH("choices", "correct", "text+", "predict: the answers."),
     COUNT("correct", 1, JSON_MEMBERS_MAX, 0, "predict: the number of the right answer, from 1."),
     KEY("because", "text", "The explanation, shown afterwards."),
-    KEY_WITH("set", "change", "pairs", "change: paths and their values, as for --set."),
+    KEY("set", "pairs",
+        "change, or another step with \"show\": paths and their values, as for --set."),
     KEY("expect", "pairs", "Verdicts and limits that the run of this step meets."),
     KEY_WITH("knobs", "task", "matrix",
              "task: the paths that the reader may change, each with its values."),
     COUNT("faults", 0, SIM_FAULTS_MAX, 0, "task: how many faults the reader may add."),
     KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
+    KEY("terms", "text", "Defines the terms that this step is the first to use."),
+    KEY("names", "pairs",
+        "Paths of \"set\" and \"knobs\", each with a name for the page. An array also names each "
+        "value of a knob, or the two runs of a change on the live cluster."),
+    KEY("show", "text+",
+        "The step is shown on the live cluster, with these parts: servers, timers, clients, logs, "
+        "terms, map, dial."),
     END};
 
 static const struct sim_knob system_keys[] = {

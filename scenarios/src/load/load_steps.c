@@ -9,15 +9,33 @@ static bool is_filled_array(const cJSON *json)
     return cJSON_IsArray(json) && json->child;
 }
 
-static void load_choices(struct load *l, const struct json_at *at)
+static void load_texts(struct load *l, const struct json_at *at, const char *expected)
 {
     if (!is_filled_array(at->json)) {
-        load_expected(l, at, "an array of answers");
+        load_expected(l, at, expected);
         return;
     }
     JSON_EACH (choice, at) {
         const char *text;
         load_text(l, &choice, &text);
+    }
+}
+
+static void load_parts(struct load *l, const struct json_at *at)
+{
+    static const char *const parts[] = {"servers", "timers", "clients", "logs",
+                                        "terms",   "map",    "dial",    NULL};
+    static const char expected[] =
+        "an array of servers, timers, clients, logs, terms, map and dial";
+    if (!is_filled_array(at->json)) {
+        load_expected(l, at, expected);
+        return;
+    }
+    JSON_EACH (part, at) {
+        if (!cJSON_IsString(part.json) || !suggest_is_listed(parts, part.json->valuestring)) {
+            load_expected(l, at, expected);
+            return;
+        }
     }
 }
 
@@ -31,6 +49,8 @@ static void load_pairs(struct load *l, const struct json_at *at)
         const struct json_at member = json_member(at, json->string);
         if (strcmp(at->key, "knobs") == 0 && !is_filled_array(json)) {
             load_expected(l, &member, "an array of values, such as [true, false]");
+        } else if (strcmp(at->key, "names") == 0 && !cJSON_IsString(json)) {
+            load_texts(l, &member, "a name, or an array of names");
         }
     }
 }
@@ -42,11 +62,13 @@ static void load_member(struct load *l, const struct json_at *at)
     uint64_t number;
     if (suggest_is_listed((const char *[]){"at", "for", NULL}, key)) {
         load_quantity(l, at, UNITS_DURATION, &number);
-    } else if (suggest_is_listed((const char *[]){"set", "solution", "expect", "knobs", NULL},
-                                 key)) {
+    } else if (suggest_is_listed(
+                   (const char *[]){"set", "solution", "expect", "knobs", "names", NULL}, key)) {
         load_pairs(l, at);
     } else if (strcmp(key, "choices") == 0) {
-        load_choices(l, at);
+        load_texts(l, at, "an array of answers");
+    } else if (strcmp(key, "show") == 0) {
+        load_parts(l, at);
     } else if (strcmp(key, "correct") == 0) {
         const int count = cJSON_GetArraySize(json_member(at->parent, "choices").json);
         if (load_count(l, at, 1, JSON_MEMBERS_MAX, &number) && number > (uint64_t)count) {
@@ -79,6 +101,9 @@ static void load_lesson_step(struct load *l, const struct json_at *at)
     }
     if (kind_count != 1) {
         load_error(l, at, "expected exactly one of predict, run, see, change and task");
+    } else if (json_member(at, "set").json && !json_member(at, "change").json &&
+               (json_member(at, "task").json || !json_member(at, "show").json)) {
+        load_error(l, at, "\"set\" needs \"change\", or \"show\" in a step that is no task");
     }
 }
 

@@ -46,7 +46,7 @@ function Curve({ run, curve }: { run: Run; curve: Inevitable }) {
   if (curve.certainFromNs !== null)
     lines.push({
       timeNs: curve.certainFromNs,
-      text: 'From here on, every reseeded run had the violation.',
+      text: 'Nearly certain: from here on, at least 95 % of the reseeded runs had the violation.',
     });
   function show(atNs: number) {
     goTo(atNs);

@@ -105,7 +105,7 @@ function Picture({ scene, run, index }: { scene: Scene; run: Run; index: number 
     pan: (pixels) => pan((pixels * lengthNs(scale.view)) / (scale.end - scale.start)),
     zoom: (factor, along) => zoom(factor, scale.time(along)),
   });
-  const label = `Space-time diagram from ${instant(scale.view.fromNs)} to ${instant(scale.view.untilNs)}`;
+  const label = `Space-time diagram from ${instant(scale.view.fromNs)} to ${instant(scale.view.untilNs)}. ${headline.value.runNames[index]}`;
   return (
     <>
       <Canvas

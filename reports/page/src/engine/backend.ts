@@ -41,6 +41,10 @@ export class Backend {
     return opened;
   }
 
+  film(job: Job & { fromNs: number }) {
+    return this.load(job).film(job.fromNs);
+  }
+
   async read(block: string) {
     return this.open(await unpack(block));
   }

@@ -48,6 +48,7 @@ function noticesOf(entry: ManifestEntry, result: RawResult): string[] {
 class PageEngine implements Engine {
   readonly version;
   readonly catalogue;
+  readonly course;
   readonly runs;
   readonly studies;
   private module?: Promise<WebAssembly.Module>;
@@ -61,6 +62,7 @@ class PageEngine implements Engine {
   ) {
     this.version = manifest.version;
     this.catalogue = readEntries(manifest);
+    this.course = manifest.course;
     this.runs = this.catalogue.filter((entry) => entry.seed).map((entry) => entry.spec);
     this.studies = this.catalogue.flatMap(studiesOf);
   }
@@ -92,6 +94,14 @@ class PageEngine implements Engine {
     });
     this.judging = result.catch(() => this.judger?.close()); // A failure may corrupt the instance.
     return result;
+  }
+
+  camera() {
+    let remote: Remote | undefined;
+    return async (spec: RunSpec, fromNs: number) => {
+      if (!remote || remote.closed) remote = new Remote(this.host.spawn());
+      return remote.call('film', { ...(await this.jobOf(spec)), fromNs });
+    };
   }
 
   async checkTask(step: LessonStep, base: Pick<Run, 'spec' | 'nodes'>, attempt: RunSpec) {

@@ -10,6 +10,7 @@ import { clean } from './words';
 export interface Manifest {
   version: string;
   entries: RawEntry[];
+  course?: unknown;
   /** Present if the file has the simulator. */
   recording?: RecordingSchema;
 }

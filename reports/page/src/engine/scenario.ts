@@ -14,6 +14,9 @@ interface Step extends Partial<Record<LessonStep['kind'], string>> {
   solution?: Changes;
   knobs?: Record<string, unknown[]>;
   faults?: number;
+  terms?: string;
+  names?: Record<string, string | string[]>;
+  show?: string[];
   expect?: LessonStep['expect'];
 }
 
@@ -23,6 +26,7 @@ export interface Scenario {
   lesson?: string;
   source?: string;
   seed?: number | string;
+  duration?: string;
   steps?: Step[];
   faults?: unknown[];
   fates?: unknown[];
@@ -40,7 +44,7 @@ const UNITS_NS: [RegExp, number][] = [
   [/^d/i, 8.64e13],
 ];
 
-function parseDuration(text: string | undefined): number | null {
+export function parseDuration(text: string | undefined): number | null {
   const parts = [...(text?.matchAll(/([\d.]+)\s*([^\d\s]+)/g) ?? [])].map(
     ([, number, unit]) => Number(number) * (UNITS_NS.find(([name]) => name.test(unit))?.[1] ?? 0),
   );
@@ -56,6 +60,17 @@ export function formatDuration(ns: number): string {
 function formatValue(value: unknown): string {
   const plain = typeof value === 'string' && !/^(true|false|null|[-\d.e]+|["[{].*)$/.test(value);
   return plain ? value : JSON.stringify(value);
+}
+
+/** The value that a scenario has at a path, as `--set` takes it. */
+export function valueAt(scenario: unknown, path: string): string | undefined {
+  const [outer, ...setting] = path.split('.config.');
+  const keys = [
+    ...outer.split(/[.[\]]+/).filter(Boolean),
+    ...setting.flatMap((name) => ['config', name]),
+  ];
+  const value = keys.reduce((object, key) => (object as Changes | undefined)?.[key], scenario);
+  return value === undefined ? value : formatValue(value);
 }
 
 export function lessonSteps(scenario: Scenario): LessonStep[] {
@@ -77,6 +92,14 @@ export function lessonSteps(scenario: Scenario): LessonStep[] {
         values: values.map(formatValue),
       })),
       faults: step.faults ?? 0,
+      terms: limited(step.terms),
+      names: Object.fromEntries(
+        Object.entries(step.names ?? {}).map(([path, names]) => [
+          path,
+          [names].flat().map(limited),
+        ]),
+      ),
+      show: step.show ?? [],
       expect: step.expect ?? {},
     };
   });

@@ -14,6 +14,7 @@ interface Exports {
   page_record(): number;
   page_seek(timeNs: number, event: number): number;
   page_inevitable(): number;
+  page_film(fromNs: number): number;
   page_guarded(call: number): void;
 }
 
@@ -74,6 +75,11 @@ export class Simulator {
 
   inevitable(): RawInevitable | null {
     return this.json(this.wasm.page_inevitable());
+  }
+
+  /** Only the playground's module has it. */
+  film(fromNs: number): string {
+    return new TextDecoder().decode(this.output(this.wasm.page_film(fromNs)));
   }
 
   private output(succeeded: number): Uint8Array {

@@ -31,6 +31,8 @@ export interface CatalogueEntry {
 export interface Engine {
   version: string;
   catalogue: CatalogueEntry[];
+  /** The playground's lessons.index, if it has one. */
+  course?: unknown;
   /** The runs of a report, two with `--compare`. Empty in the playground and for studies. */
   runs: RunSpec[];
   /** The sweeps and labs of a report. */
@@ -39,6 +41,8 @@ export interface Engine {
   open(spec: RunSpec, options?: OpenOptions): Promise<Run>;
   /** Runs without keeping events, which suits a search over seeds. */
   judge(spec: RunSpec, options?: OpenOptions): Promise<Result>;
+  /** For the live cluster: a worker of its own that makes films (reports/page/module/film.h). */
+  camera(): (spec: RunSpec, fromNs: number) => Promise<string>;
   /** Checks the reader's attempt at a task that belongs to the run `base`. */
   checkTask(
     step: LessonStep,
@@ -459,12 +463,18 @@ export interface LessonStep {
   correct: number;
   /** To show after the prediction, the change or the solved task. */
   because: string;
-  /** change: the changes to compare with. task: a solution. */
+  /** change: the changes to compare with. task: a solution. Otherwise: those of the step's run. */
   sets: string[];
   /** task: the settings that the reader may change, as `${path}=${value}`. */
   knobs: { path: string; values: string[] }[];
   /** task: how many faults and fates the reader may add. */
   faults: number;
+  /** Definitions. */
+  terms: string;
+  /** By path: a knob's name and those of its values, a change's name, or those of its two runs. */
+  names: Record<string, string[] | undefined>;
+  /** The parts of the live cluster, if the step is shown there. */
+  show: string[];
   expect: Record<string, string | number>;
 }
 

@@ -6,10 +6,10 @@ import { sameSpec, withSets } from '../link/link';
 import { Reason, Sentences } from '../shell/Headline';
 import { embedded, lessonStep, prediction, stepNumber } from '../state/place';
 import { unfold } from '../state/playback';
-import { headline, runs, specs } from '../state/runs';
-import { branch, engine, open } from '../state/session';
-import { textOf } from '../words/headline';
-import { changeWords } from '../words/premise';
+import { runs, specs } from '../state/runs';
+import { engine, open } from '../state/session';
+import { changeWords, splitSet } from '../words/premise';
+import { Evidence } from './Evidence';
 import { Task } from './Task';
 import { isQuestion } from './Worksheet';
 
@@ -18,7 +18,7 @@ export interface StepProps {
   step: LessonStep;
 }
 
-function Predict({ step }: StepProps) {
+function Predict({ run, step }: StepProps) {
   const chosen = prediction.value;
   function choose(choice: number) {
     if (chosen !== null) return;
@@ -48,7 +48,7 @@ function Predict({ step }: StepProps) {
             ) : (
               <b class="bad">No, the answer is “{step.choices[step.correct]}”.</b>
             )}{' '}
-            {step.because}
+            {step.because} <Evidence spec={run.spec} step={step} />
           </>
         )}
       </p>
@@ -56,24 +56,26 @@ function Predict({ step }: StepProps) {
   );
 }
 
+/** The step chooses the view anew, because the change may bring in what it is about. */
+export const compare = ({ spec }: Run, sets: string[]) =>
+  open({ specs: sets.length ? [spec, withSets(spec, sets)] : [spec], step: stepNumber.value });
+
 function Change({ run, step }: StepProps) {
   const second = runs.value.at(1);
   const compared = second !== undefined && sameSpec(second.spec, withSets(run.spec, step.sets));
-  const outcome = headline.value.sentences.map(textOf).join(' ');
+  // Once one change has a name, the names describe them all.
+  const named = step.sets.flatMap((set) => step.names[splitSet(set)[0]]?.at(-1) ?? []);
   return (
     <div class="change">
       <p class="row actions choices">
-        <Button
-          aria-pressed={compared}
-          onClick={() => branch(withSets(run.spec, compared ? [] : step.sets))}
-        >
-          Run with {list(step.sets.map((set) => changeWords(run, set)))}
+        <Button aria-pressed={compared} onClick={() => compare(run, compared ? [] : step.sets)}>
+          Run with {list(named.length ? named : step.sets.map((set) => changeWords(run, set)))}
         </Button>
       </p>
       <p class="reason" role="status">
         {compared && (
           <>
-            <b>{step.because}</b> {outcome}
+            <b>{step.because}</b> <Evidence spec={run.spec} step={step} />
           </>
         )}
       </p>
@@ -83,7 +85,8 @@ function Change({ run, step }: StepProps) {
 
 const Watch = ({ run, step }: StepProps) => (
   <p class="reason">
-    <Reason text={step.because || (step.kind === 'run' ? run.why : '')} />
+    <Reason text={step.because || (step.kind === 'run' ? run.why : '')} />{' '}
+    <Evidence spec={run.spec} step={step} />
   </p>
 );
 
@@ -101,9 +104,12 @@ export function goToStep({ spec: { name, text }, steps }: Run, step: number) {
   });
 }
 
+export const stepAddress = (run: string, step: number) =>
+  `#${new URLSearchParams({ run })}&step=${step}`;
+
 /** The scenario that follows in the course. */
-function sequelOf({ spec }: Run) {
-  const own = engine.catalogue.find(({ name }) => name === spec.name)?.course;
+export function sequelOf(scenario: string) {
+  const own = engine.catalogue.find(({ name }) => name === scenario)?.course;
   return own && engine.catalogue.find(({ course }) => course?.order === own.order + 1);
 }
 
@@ -111,7 +117,7 @@ export function Lesson({ run, step }: StepProps) {
   const Body = BODIES[step.kind];
   const number = stepNumber.value;
   const last = number === run.steps.length;
-  const sequel = last && !embedded.value && sequelOf(run);
+  const sequel = last && !embedded.value && sequelOf(run.spec.name);
   return (
     <div class={isQuestion(step) ? 'lesson on-worksheet' : 'lesson'}>
       <nav class="tabs" aria-label="Steps of the lesson">
@@ -129,15 +135,16 @@ export function Lesson({ run, step }: StepProps) {
           {last ? 'Explore' : 'Next step ›'}
         </Button>
         {sequel && (
-          <Button
-            class="next"
-            onClick={() => open({ specs: [{ name: sequel.name, sets: [] }], step: 1 })}
-          >
+          <Button class="next" onClick={() => location.assign(stepAddress(sequel.name, 1))}>
             Continue ›
           </Button>
         )}
       </nav>
+      {number === 1 && step.kind !== 'predict' && step.kind !== 'run' && (
+        <p class="given">{run.why}</p>
+      )}
       <Sentences sentences={[{ premise: step.text, parts: [], bad: false }]} />
+      {step.terms && <p class="terms">{step.terms}</p>}
       <Body key={number} run={run} step={step} />
     </div>
   );

@@ -1,7 +1,8 @@
 // A task that checks itself. The reader's attempt is the second run.
 import { Button, CopyButton, Select } from '../base/controls';
-import { count, sentence } from '../base/format';
+import { count, sentence, spaced } from '../base/format';
 import { useAsync } from '../base/hooks';
+import { valueAt } from '../engine/scenario';
 import type { LessonStep, Run } from '../engine/types';
 import { withSets } from '../link/link';
 import { currentPlace } from '../state/place';
@@ -12,20 +13,30 @@ import { FaultActions } from '../whatif/FaultActions';
 import { settingName, splitSet } from '../words/premise';
 import type { StepProps } from './Lesson';
 
-function Knob({
-  attempt,
-  knob: { path, values },
-}: {
-  attempt: Run;
+interface KnobProps {
+  step: LessonStep;
   knob: LessonStep['knobs'][number];
-}) {
-  const label = settingName(path);
-  const value = new Map(changesOf(attempt).map(splitSet)).get(path) ?? '';
-  const control = { label, value, onChange: (text: string) => changeSetting(attempt, path, text) };
+  /** The scenario's text, and the reader's changes. */
+  text: string;
+  sets: string[];
+  onChange: (value: string) => void;
+}
+
+export function Knob({ step, knob: { path, values }, text, sets, onChange }: KnobProps) {
+  const [label, ...names] = step.names[path] ?? [settingName(path)];
+  const value = new Map(sets.map(splitSet)).get(path) ?? '';
+  const given = valueAt(JSON.parse(text), path) ?? 'as it is';
+  // The given value is no change.
+  const listed = values.map((each) => (each === given && each !== value ? '' : each));
+  const options = values.includes(given) ? listed : ['', ...listed];
+  const words = (option: string) =>
+    names[values.indexOf(option || given)] ??
+    { true: 'on', false: 'off' }[option || given] ??
+    spaced(option || given).replaceAll('"', '');
   return (
     <p class="row">
       {label}
-      <Select {...control} options={['', ...values]} words={(text) => text || 'unchanged'} />
+      <Select {...{ label, value, options, words, onChange }} />
     </p>
   );
 }
@@ -72,7 +83,13 @@ export function Task({ run, step }: StepProps) {
     <>
       <div class="task">
         {step.knobs.map((knob) => (
-          <Knob key={knob.path} attempt={attempt ?? run} knob={knob} />
+          <Knob
+            key={knob.path}
+            {...{ step, knob }}
+            text={run.scenario}
+            sets={changesOf(attempt ?? run)}
+            onChange={(value) => changeSetting(attempt ?? run, knob.path, value)}
+          />
         ))}
         {step.faults > 0 && <FaultActions run={attempt ?? run} />}
         {attempt && (

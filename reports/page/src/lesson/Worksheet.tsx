@@ -7,9 +7,11 @@ import { settingName } from '../words/premise';
 
 export const isQuestion = ({ kind }: LessonStep) => kind === 'predict' || kind === 'task';
 
-const optionsOf = ({ choices, knobs, faults }: LessonStep) => [
+const optionsOf = ({ choices, knobs, faults, names }: LessonStep) => [
   ...choices,
-  ...knobs.map(({ path, values }) => `${settingName(path)}: ${values.join(', ')}`),
+  ...knobs.map(
+    ({ path, values }) => `${names[path]?.[0] ?? settingName(path)}: ${values.join(', ')}`,
+  ),
   ...(faults ? [`You may add ${count(faults, 'fault')}.`] : []),
 ];
 

@@ -86,13 +86,17 @@ export const withSets = (spec: RunSpec, sets: string[]): RunSpec => ({
   sets: [...spec.sets, ...sets],
 });
 
-function validate(pairs: URLSearchParams) {
+export function checkVersion(pairs: URLSearchParams) {
   if (Number(pairs.get('v')) > VERSION) {
     throw new Error('This link comes from a newer version of Fallacy. Open it with a newer page.');
   }
   if (pairs.has('v') && !pairs.has('end')) {
     throw new Error('This link is cut off. A complete link ends in “&end”.');
   }
+}
+
+function validate(pairs: URLSearchParams) {
+  checkVersion(pairs);
   for (const [key, value] of pairs) {
     const [pattern, expected] = KEYS.get(key) ?? [];
     if (!expected) throw new Error(`This link has the unknown key “${shorten(key, 30)}”.`);

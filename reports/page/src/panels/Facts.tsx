@@ -40,7 +40,8 @@ function GroupFacts({ nodes, ...props }: Props & { nodes: number[] }) {
   const columns = factColumns(rows);
   if (!columns.length) return null;
   return (
-    <div class="facts">
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls
+    <div class="facts" tabIndex={0}>
       <table>
         <thead>
           <tr>

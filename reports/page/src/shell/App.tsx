@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { Button, setter } from '../base/controls';
 import { count, duration, number, shorten } from '../base/format';
@@ -77,11 +78,12 @@ function Content() {
   );
 }
 
-export const App = () => (
+export const App = ({ children }: { children?: ComponentChildren }) => (
   <>
     <Header />
     <Banner />
     <main>
+      {children}
       <Content />
     </main>
   </>

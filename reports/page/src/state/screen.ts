@@ -3,7 +3,7 @@ import { computed, effect, signal } from '@preact/signals';
 import { PRINT_EVENTS } from '../base/hooks';
 import { DARK, LIGHT } from '../styles/palette';
 
-function media(query: string) {
+export function media(query: string) {
   const list = matchMedia(query);
   const matches = signal(list.matches);
   list.addEventListener('change', () => {

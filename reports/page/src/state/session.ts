@@ -3,7 +3,7 @@ import { batch, effect, signal } from '@preact/signals';
 import { detailsOf, messageOf } from '../base/hooks';
 import { clean, loadEngine } from '../engine';
 import type { Engine, Progress, Run, RunSpec } from '../engine/types';
-import { type Place, readLink, sameSpec, writeLink } from '../link/link';
+import { type Place, sameSpec, writeLink } from '../link/link';
 import { activeSpan, currentPlace, embedded, enter, lessonStep } from './place';
 import { runs, specs } from './runs';
 import { focusedRun, timeNs } from './view';
@@ -21,6 +21,9 @@ export let engine: Engine;
 export const ready = signal(false);
 export const progress = signal<Progress | null>(null);
 export const problem = signal<Problem | null>(null);
+
+/** The part of the address after "#" that was last opened. */
+export const visit = signal<{ fragment: string } | undefined>(undefined);
 
 let opening = new AbortController();
 
@@ -77,7 +80,10 @@ async function load(find: Place | Promise<Place>, origin: 'address' | 'change') 
   try {
     const place = await find;
     show(place, await openRuns(place.specs.length ? place.specs : engine.runs, controller));
-    if (origin === 'change') history.pushState(null, '', await addressOf(currentPlace.value));
+    if (origin === 'change') {
+      history.pushState(null, '', await addressOf(currentPlace.value));
+      visit.value = { fragment: location.hash.slice(1) };
+    }
   } catch (error) {
     if (opening !== controller) return;
     if (origin === 'address') show({ specs: [] }, []);
@@ -141,9 +147,14 @@ function keepAddressCurrent() {
   });
 }
 
-export async function start() {
+/** `read` finds the runs that an address opens. */
+export async function start(read: (fragment: string) => Place | Promise<Place>) {
   engine = await loadEngine();
-  const followAddress = () => load(readLink(location.hash.slice(1)), 'address');
+  function followAddress() {
+    const fragment = location.hash.slice(1);
+    visit.value = { fragment };
+    load(read(fragment), 'address');
+  }
   addEventListener('popstate', followAddress);
   followAddress();
   keepAddressCurrent();

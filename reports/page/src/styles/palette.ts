@@ -11,7 +11,7 @@ export const LIGHT = {
   leader: '#1f5f99',
   candidate: '#d98a00',
   amber: '#a06400',
-  failure: '#c2410c',
+  failure: '#bb3e0b',
   success: '#9fb3b0',
   fault: '#f6e9e1',
   message: '#7f93a6',

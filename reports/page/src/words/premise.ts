@@ -127,6 +127,12 @@ function replacedWords(original: RunData, set: string): string {
 /** Null if the runs differ in too much to name, or in nothing. */
 export function premiseOf(a: Run, b: Run): string | null {
   const added = addedSets(a.spec, b.spec);
+  // A lesson's own change has the name that its author gave it.
+  const step =
+    a.spec.text === undefined &&
+    a.steps?.find(({ kind, sets }) => kind === 'change' && `${sets}` === `${added}`);
+  const named = step ? Object.values(step.names).flatMap((names) => names?.at(-1) ?? []) : [];
+  if (named.length && a.result.seed === b.result.seed) return `With ${list(named)}`;
   const changes =
     added?.map((set) => changeWords(b, set) + replacedWords(a, set)) ?? scenarioChanges(a, b);
   if (a.result.seed !== b.result.seed) changes.push(`seed ${b.result.seed}`);

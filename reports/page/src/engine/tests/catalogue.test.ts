@@ -84,6 +84,13 @@ test.each(live.filter(({ hasSteps }) => hasSteps))(
           .soft((await engine.checkTask(byControls, run, changed)).reasons, step.text)
           .toEqual([]);
         expect.soft((await engine.checkTask(step, run, base)).solved, step.text).toBe(false);
+        if (course && step.knobs.length) {
+          const sets = step.knobs.map(({ path, values }) => `${path}=${values.at(-1)}`);
+          const guess = await engine.checkTask(step, run, { name, sets });
+          expect.soft(guess.solved, `the last values pass: ${step.text}`).toBe(false);
+          const names = new Set(step.knobs.flatMap(({ path }) => step.names[path]?.[0] ?? []));
+          expect.soft(names.size, `names of knobs: ${step.text}`).toBe(step.knobs.length);
+        }
         for (const { path, values } of step.knobs) {
           for (const value of values) simulator.load(text, [`${path}=${value}`]);
         }

@@ -1,0 +1,411 @@
+// The sentences of the live cluster: what has just happened, and why.
+// In a title, *a leader*, ~a candidate~ and !a failure! get their colours.
+import { range } from '../base/collections';
+import { count, duration, list } from '../base/format';
+import { type Action, majorityOf } from './actions';
+import {
+  cutOffAt,
+  type Film,
+  leaderAt,
+  members,
+  type Operation,
+  reachOf,
+  type State,
+  stateAt,
+  statesAt,
+  verdictOf,
+} from './film';
+import { type Setup, SYSTEMS } from './systems';
+
+export interface Moment {
+  at: number;
+  title: string;
+  reason: string;
+}
+
+const COUNTS = 'No One Two Three Four Five Six Seven Eight Nine'.split(' ');
+
+export const took = (ms: number) =>
+  ms < 0.1 ? 'under 0.1\u00a0ms' : duration(Number(ms.toPrecision(ms < 100 ? 2 : 3)) * 1e6);
+
+const are = (names: string[]) => `${list(names, 6)} ${names.length > 1 ? 'are' : 'is'}`;
+
+export const cutOffWords = (side: string[]) => `${are(side)} cut off`;
+
+class Narrator {
+  readonly moments: Moment[] = [];
+  private readonly majority;
+  private readonly leader;
+
+  constructor(
+    private readonly film: Film,
+    private readonly setup: Setup,
+  ) {
+    this.majority = majorityOf(film.servers);
+    this.leader = SYSTEMS[film.system].leader;
+  }
+
+  /** Of the sentences of one instant, the last one stands. */
+  say(at: number, title: string, reason: string) {
+    if (at >= 0 && at < this.film.until) this.moments.push({ at, title, reason });
+  }
+
+  private of = (part: number) => `${part} of ${this.film.servers}`;
+
+  opening() {
+    const servers = COUNTS[this.film.servers];
+    const [title, reason] = {
+      raft: [
+        `${servers} servers keep a number, x. They need a leader.`,
+        'Each has a timer, set at random. The first to run out asks for votes.',
+      ],
+      leaderless: [
+        `${servers} servers keep a number, x. None of them leads.`,
+        'Any server takes a write and passes it on. A write waits for W copies, a read for R.',
+      ],
+      primary: [
+        `${servers} servers keep a number, x. *n1* is the primary.`,
+        'It takes all writes and sends them to its backups, which replace it if it falls silent.',
+      ],
+      kafka: [
+        `${servers} brokers keep a log of the values of x. *n1* leads.`,
+        'The others fetch from it. Those that keep up are the in-sync replicas, the ISR.',
+      ],
+    }[this.film.system];
+    this.say(0, title, reason);
+  }
+
+  /** What the system can still do, with these servers together. */
+  private prospect(together: number, at: number): string {
+    const { film, setup } = this;
+    if (together === 0) return 'No server runs, so nothing can answer. Click one to bring it back.';
+    if (film.system === 'leaderless')
+      return `${this.of(together)} servers can work together. A write needs ${setup.w}, a read ${setup.r}.`;
+    if (film.system === 'kafka')
+      return 'The controller gives up on a broker only after 9 s without its heartbeat.';
+    if (together < this.majority)
+      return `At most ${this.of(together)} servers can work together. Electing a ${this.leader} takes ${this.majority}.`;
+    const leader = leaderAt(film, at);
+    return leader >= 0 &&
+      reachOf(film, leader, at).length >= this.majority &&
+      stateAt(film, leader, at).status === 'running'
+      ? `The ${this.leader} still reaches ${this.of(together)} servers, a majority.`
+      : `Nobody is told. The others only notice that the ${this.leader} has fallen silent.`;
+  }
+
+  private largestGroup = (at: number) =>
+    Math.max(...range(this.film.servers).map((node) => reachOf(this.film, node, at).length));
+
+  splits() {
+    const { film } = this;
+    for (const { at } of film.cuts) {
+      const [before, side] = [at - 1e-6, at].map((time) => cutOffAt(film, time));
+      if (`${before}` === `${side}`) continue;
+      if (side.length)
+        this.say(
+          at,
+          `The network splits: ${cutOffWords(side).replace('cut off', '!cut off!')}.`,
+          this.prospect(this.largestGroup(at), at),
+        );
+      else
+        this.say(
+          at,
+          'The network heals.',
+          'Messages that were held up get through when their senders next try.',
+        );
+    }
+  }
+
+  private status(name: string, before: State, { at, status }: State) {
+    const together = this.largestGroup(at);
+    if (status === 'down')
+      this.say(
+        at,
+        together ? `${name} !crashes!.` : 'Every server is !down! or paused.',
+        this.prospect(together, at),
+      );
+    else if (status === 'paused')
+      this.say(
+        at,
+        `${name} is paused.`,
+        'To the others, a paused server looks just like a dead one.',
+      );
+    else if (before.status === 'paused')
+      this.say(
+        at,
+        `${name} wakes up.`,
+        'It goes on where it stopped, unaware of what it has missed.',
+      );
+    else
+      this.say(
+        at,
+        `${name} restarts.`,
+        'It has what was on its disk, and must catch up with the rest.',
+      );
+  }
+
+  private campaign(node: number, { at, term }: State, hopeless: Set<number>) {
+    const { film } = this;
+    const name = film.names[node];
+    const reach = reachOf(film, node, at).length;
+    const trouble = Math.max(0, ...[...film.cuts].map((cut) => (cut.at <= at ? cut.at : 0)));
+    if (reach >= this.majority) {
+      this.say(
+        at,
+        `~${name}~ asks for votes${film.system === 'raft' ? ` in term ${term}` : ' to replace the primary'}.`,
+        `It has not heard from a ${this.leader} in time. It needs ${this.of(this.majority)} votes, its own included.`,
+      );
+    } else if (!hopeless.has(trouble)) {
+      hopeless.add(trouble);
+      this.say(
+        at,
+        `~${name}~ asks for votes, but cannot win.`,
+        `It reaches ${this.of(reach)} servers and needs ${this.majority}. It will keep trying.`,
+      );
+    }
+  }
+
+  private leads(node: number, { at }: State) {
+    const { film } = this;
+    const old = statesAt(film, at).findIndex(({ leads }, other) => leads && other !== node);
+    const how = {
+      raft: `A majority voted for it. Its heartbeats now keep the others’ timers from running out.`,
+      primary: 'The servers promoted the most up-to-date backup that answered.',
+      kafka: 'The controller chose it, and gave it a new leader epoch.',
+      leaderless: '',
+    }[film.system];
+    this.say(
+      at,
+      `*${film.names[node]}* is the ${this.leader}.`,
+      old < 0 ? how : `${film.names[old]} has not heard of that, and thinks that it still leads.`,
+    );
+  }
+
+  servers() {
+    const { film } = this;
+    const hopeless = new Set<number>();
+    const changes = film.states
+      .flatMap((states, node) =>
+        states.slice(1).map((state, i) => ({ node, state, before: states[i] })),
+      )
+      .filter(({ state }) => state.at > 0)
+      .sort((a, b) => a.state.at - b.state.at);
+    for (const { node, state, before } of changes) {
+      const name = film.names[node];
+      const gone = before.log.filter(
+        ({ index, value }) =>
+          value &&
+          index >= (state.log[0]?.index ?? 0) &&
+          !state.log.some((entry) => entry.value === value),
+      );
+      if (state.status !== before.status) this.status(name, before, state);
+      else if (state.leads && !before.leads) this.leads(node, state);
+      else if (gone.length)
+        this.say(
+          state.at,
+          `${name} !erases! ${list(gone.map(({ value }) => `${value}`))} from its log.`,
+          `The ${this.leader}’s log counts, and it does not have that.`,
+        );
+      else if (before.leads && !state.leads)
+        this.say(
+          state.at,
+          `${name} steps down.`,
+          state.term > before.term
+            ? 'It has learnt of a later election.'
+            : `It has not heard from a majority, so it cannot be sure that it still leads.`,
+        );
+      else if (state.campaigns && (!before.campaigns || state.term !== before.term))
+        this.campaign(node, state, hopeless);
+      else if (state.leads && state.inSync !== before.inSync) {
+        const joined = members(state.inSync & ~before.inSync).map((i) => film.names[i]);
+        const left = members(before.inSync & ~state.inSync).map((i) => film.names[i]);
+        this.say(
+          state.at,
+          left.length ? `${are(left)} !out of the ISR!.` : `${are(joined)} back in the ISR.`,
+          `With acks=all, a write now waits for ${count(members(state.inSync).length, 'replica')}, and needs at least ${this.setup.isr}.`,
+        );
+      } else if (film.system === 'leaderless' && state.value !== before.value)
+        this.agreement(state);
+    }
+  }
+
+  private agreement({ at, value }: State) {
+    const { film } = this;
+    const late = at - (film.held.get(value) ?? at) > 4 * film.hopMs;
+    if (late && statesAt(film, at).every((state) => state.value === value))
+      this.say(
+        at,
+        `All servers agree again: x = ${value}.`,
+        'The write with the latest timestamp wins. Agreeing in the end is called eventual consistency.',
+      );
+  }
+
+  private rule(writes: boolean): string {
+    const { setup, film } = this;
+    if (film.system === 'raft')
+      return writes || setup.reads === 'log'
+        ? `It counts once ${this.of(this.majority)} servers have it in their logs.`
+        : setup.reads === 'lease'
+          ? 'The leader may answer alone while its lease lasts: until then the others elect nobody.'
+          : 'The leader first asks a majority whether it still leads.';
+    if (film.system === 'leaderless')
+      return writes
+        ? `W = ${setup.w}: it counts once it is on ${this.of(Number(setup.w))} servers.`
+        : `R = ${setup.r}: the answer is the newest value on ${this.of(Number(setup.r))} servers.`;
+    if (film.system === 'primary')
+      return writes
+        ? `The primary waits for ${{ async: 'no backup', majority: 'a majority' }[setup.mode] ?? 'all backups'} before it answers.`
+        : `The ${setup.from === 'any' ? 'nearest server' : 'primary'} answers from its own copy.`;
+    if (!writes) return 'A consumer knows only the records that it has fetched.';
+    return `acks=${setup.acks}: the producer waits for ${{ 0: 'nobody', 1: 'the leader alone' }[setup.acks] ?? 'all in-sync replicas'}.`;
+  }
+
+  private failure({ client, begin, end, writes, outcome }: Operation): string {
+    const { film, setup } = this;
+    const node = film.actors.indexOf(client);
+    const reach = Math.min(...[begin, end].map((at) => reachOf(film, node, at).length));
+    const doubt = outcome === 'no answer' && writes ? ' The write may still happen.' : '';
+    const needed =
+      film.system === 'leaderless' ? Number(writes ? setup.w : setup.r) : this.majority;
+    if (film.system === 'kafka' && reach > 0)
+      return `Kafka did not confirm it within 5 s. ${this.rule(true)}${doubt}`;
+    if (reach < needed)
+      return `${client} reaches ${this.of(reach)} servers, and that is too few.${doubt}`;
+    return `${client} did not find ${film.system === 'leaderless' ? 'enough servers' : `a working ${this.leader}`} in time.${doubt}`;
+  }
+
+  operation(operation: Operation) {
+    const { film } = this;
+    const { client, writes, value, begin, end, outcome, staleMs } = operation;
+    const time = took(end - begin);
+    if (end - begin > 0.05)
+      this.say(
+        begin,
+        writes ? `${client} writes x = ${value}.` : `${client} reads x.`,
+        this.rule(writes),
+      );
+    const subject = `${client}’s ${writes ? 'write' : 'read'}`;
+    if (outcome !== 'ok') {
+      const title =
+        outcome === 'refused' ? `${subject} is !refused!.` : `${subject} gets !no answer!.`;
+      this.say(end, title, this.failure(operation));
+    } else if (writes) {
+      const copies = statesAt(film, end).filter(
+        (state) => state.value === value || state.log.some((entry) => entry.value === value),
+      ).length;
+      this.say(
+        end,
+        `${client} writes ${value}, and is told “ok” in ${time}.`,
+        `By now it is on ${this.of(copies)} servers. ${copies ? '' : this.rule(true)}`,
+      );
+    } else if (staleMs > 0) {
+      const whole =
+        !cutOffAt(film, end).length &&
+        statesAt(film, end).every(({ status }) => status === 'running');
+      this.say(
+        end,
+        `${client} reads x = ${value}, which is !stale!.`,
+        whole && this.setup.apart === 'world'
+          ? 'Nothing is broken: the new x is still on its way. Waiting for it costs time. That is PACELC.'
+          : `A newer write had been acknowledged ${took(staleMs)} before. ${this.rule(false)}`,
+      );
+    } else {
+      this.say(
+        end,
+        `${client} reads x = ${value} in ${time}.`,
+        'That is up to date: no newer write had been acknowledged.',
+      );
+    }
+  }
+
+  losses() {
+    const { film } = this;
+    for (const { at, value, lost } of film.losses) {
+      const client = film.operations.find((each) => each.writes && each.value === value)?.client;
+      const leader = film.names[leaderAt(film, at)] ?? `The new ${this.leader}`;
+      if (lost)
+        this.say(
+          at,
+          `${client} was told “ok” for ${value}, and it is !lost!.`,
+          `${leader} leads without it. ${this.rule(true)}`,
+        );
+      else this.say(at, `${client}’s ${value} is back.`, `${leader} leads now, and still had it.`);
+    }
+  }
+
+  action(action: Action) {
+    if (!('ordinal' in action) || action.system !== this.film.system) return;
+    const [from, to] = [action.from, action.to].map(
+      (name) => this.film.actors[this.film.names.indexOf(name)],
+    );
+    this.say(
+      action.at,
+      `A message from ${from} to ${to} is !${action.does === 'drop' ? 'dropped' : 'delayed'}!.`,
+      `${action.does === 'drop' ? 'TCP will send it again. ' : ''}Later messages on this connection wait behind it.`,
+    );
+  }
+}
+
+const inOrder = (moments: Moment[]) =>
+  moments.sort((a, b) => a.at - b.at).filter(({ at }, i) => at !== moments[i + 1]?.at);
+
+export function storyOf(film: Film, setup: Setup, actions: Action[]): Moment[] {
+  const narrator = new Narrator(film, setup);
+  narrator.opening();
+  narrator.servers();
+  narrator.splits();
+  for (const action of actions) narrator.action(action);
+  for (const operation of film.operations) narrator.operation(operation);
+  narrator.losses();
+  return inOrder(narrator.moments);
+}
+
+/** A client's operation that has this place among its own. */
+export const operationOf = (film: Film, client: string, place: number): Operation | undefined =>
+  film.operations.filter((each) => each.client === client)[place];
+
+function answerWords(film: Film, operation: Operation, at: number): string {
+  const words = {
+    ok: operation.writes ? 'says “ok”' : `answers ${operation.value}`,
+    stale: `answers ${operation.value}, which is !stale!`,
+    lost: 'says “ok”, and !loses! it',
+    unstored: 'says “ok”, but has !no copy!',
+    refused: '!refuses!',
+    'no answer': 'gives !no answer!',
+    waits: 'has not answered',
+  };
+  return `${SYSTEMS[film.system].phrase} ${words[verdictOf(film, operation, at)]}.`;
+}
+
+/** For two systems side by side: each story names its system, and answers are compared. */
+export function pairStoryOf(films: Film[], setup: Setup, actions: Action[]): Moment[] {
+  const stories = films.map((film) => storyOf(film, setup, actions));
+  const moments = stories.flatMap((story, i) =>
+    story.map((moment) =>
+      stories[1 - i].some(({ at, title }) => at === moment.at && title === moment.title)
+        ? { ...moment, reason: 'The same happens to both systems.' }
+        : { ...moment, title: `${SYSTEMS[films[i].system].short}: ${moment.title}` },
+    ),
+  );
+  for (const first of films[0].operations) {
+    const place = films[0].operations
+      .filter(({ client }) => client === first.client)
+      .indexOf(first);
+    const second = operationOf(films[1], first.client, place);
+    const at = Math.max(first.end, second?.end ?? Infinity);
+    if (!second || at === Infinity) continue;
+    const both = [first, second];
+    const verdicts = both.map((operation, i) => verdictOf(films[i], operation, at));
+    const declines = verdicts.filter((verdict) => /refused|no answer/.test(verdict)).length;
+    const times = both.map(({ begin, end }) => took(end - begin));
+    moments.push({
+      at,
+      title: `${first.client} ${first.writes ? `writes ${first.value}` : 'reads'}. ${both.map((operation, i) => answerWords(films[i], operation, at)).join(' ')}`,
+      reason:
+        declines === 1 && cutOffAt(films[0], first.begin).length
+          ? 'While the network is split, a store cannot both answer everyone and always be right. That is the CAP theorem.'
+          : `The first took ${times[0]}, the second ${times[1]}.`,
+    });
+  }
+  return inOrder(moments);
+}
