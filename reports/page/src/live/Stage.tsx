@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { range } from '../base/collections';
 import { clamp } from '../base/span';
 import { ClientFigure, Server } from './Figures';
-import { cutOffAt, type Film, type Flight, leaderAt, members, statesAt } from './film';
+import { cutOffAt, type Film, type Flight, latest, leaderAt, members, statesAt } from './film';
 import { LAND } from './land';
 import {
   between,
@@ -153,8 +153,11 @@ function InSync({ points, radius }: { points: Point[]; radius: number }) {
         stroke-width={2 * radius + 20}
       />
       {roomy && (
-        <text x={x} y={y + 5}>
-          in sync (ISR)
+        <text x={x} y={y - 3}>
+          in sync
+          <tspan x={x} dy={19}>
+            (ISR)
+          </tspan>
         </text>
       )}
     </g>
@@ -223,7 +226,9 @@ export function Stage(props: Props) {
           .map((name) => layout.at[name] ?? layout.centre);
       return lineBetween(points(true), points(false));
     };
-    return lineFor(film.actors) ?? lineFor(names.slice(0, film.servers));
+    // A client that reaches both sides belongs to neither.
+    const parted = film.actors.filter((_, node) => latest(film.cuts, at)?.sets[node]);
+    return lineFor(parted) ?? lineFor(names.slice(0, film.servers));
   }, [layout, `${side}`, film.system]);
   const states = statesAt(film, at);
   const leader = leaderAt(film, at);
