@@ -52,6 +52,7 @@ struct node {
     size_t count, capacity;
     uint64_t open;
     uint64_t down_ns;
+    uint64_t sent_ns; /* When it last sent a record since the end of a transaction; 0: never. */
 };
 
 struct verify_tally {
@@ -122,6 +123,11 @@ static void take_send(struct verify_tally *t, const struct event *e)
 {
     struct node *n = &t->nodes[e->node];
     struct group *g = &t->groups[e->group];
+    uint64_t *aborted = &t->run->figures[e->group][VERIFY_ABORTED];
+    if (*aborted != SIM_UNMEASURED && n->sent_ns > 0 && n->sent_ns <= n->down_ns) {
+        ++*aborted; /* Its restart has ended the transaction that it left open. */
+    }
+    n->sent_ns = e->now_ns;
     if (n->count == n->capacity) {
         n->capacity = 2 * n->capacity + 1024;
         n->records = grow(n->records, n->count, n->capacity, sizeof *n->records);
@@ -186,6 +192,7 @@ static void take_retry(struct verify_tally *t, const struct event *e)
 static void take_transaction(struct verify_tally *t, const struct event *e)
 {
     t->run->figures[e->group][e->words[0][0] == 'c' ? VERIFY_COMMITTED : VERIFY_ABORTED]++;
+    t->nodes[e->node].sent_ns = 0;
 }
 
 /* ---- Consumers ------------------------------------------------------------------------------ */
