@@ -227,7 +227,7 @@ if not get_option('core_only')
     protocol: 'tap', suite: ['long', 'plain'], timeout: 120, workdir: meson.project_source_root())
   test('setup', find_program('python3'), args: files('setup_check.py'), protocol: 'tap', suite: 'short')
   test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
-  test('measures', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],
+  test('measures_check', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
   test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
