@@ -245,10 +245,10 @@ static const struct sim_knob lesson_step_keys[] = {
     COUNT("faults", 0, SIM_FAULTS_MAX, 0, "task: how many faults the reader may add."),
     KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
     KEY("terms", "text", "Defines the terms that this step is the first to use."),
-    KEY("names", "pairs",
+    KEY("names", "step_names",
         "Paths of \"set\" and \"knobs\", each with a name for the page. An array also names each "
         "value of a knob, or the two runs of a change on the live cluster."),
-    KEY("show", "text+",
+    KEY("show", "live_part+",
         "The step is shown on the live cluster, with these parts: servers, timers, clients, logs, "
         "terms, map, dial."),
     END};
