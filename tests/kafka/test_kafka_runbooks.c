@@ -49,7 +49,9 @@ Test(kafka_runbooks, records_outlive_all_old_brokers_only_if_they_are_drained)
         import_two_topics(versions[i]);
         write_file("steps", "add 0 7 5\ndrain 1-3\ndestroy 1 2 3\n");
         EXPECT_EXIT(0, PLAN " --fail-on loss,outage,unfinished", "copies 12 replicas with 12 GB",
-                    "changes the leader of 4 partitions", "4 GB on broker 0", HARMLESS);
+                    HARMLESS);
+        EXPECT_SAYS("changes the leader of 4 partitions");
+        EXPECT_SAYS("4 GB on broker 0");
         write_file("steps", "add 0 7 5\ndestroy 1 2 3\n");
         EXPECT_EXIT(1, PLAN " --fail-on loss", "every replica destroyed");
     }
