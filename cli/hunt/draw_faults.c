@@ -15,8 +15,9 @@ struct family {
 struct menu {
     struct family families[FAMILIES_MAX];
     uint32_t count;
-    bool heals;                          /* All faults end before progress is demanded. */
-    uint64_t begin_ns, end_ns, every_ns; /* Of the last repeating fault. */
+    bool heals;  /* All faults end before progress is demanded. */
+    bool nested; /* Each fault begins in the midst of the last one. */
+    uint64_t begin_ns, end_ns, every_ns, for_ns; /* Of the last repeating fault. */
 };
 
 /* Take ownership of an action, and return it as a fault of the scenario. */
@@ -129,6 +130,18 @@ static bool must_end(const struct menu *m, const cJSON *action)
     return tree_get(action, "leave") || (slows && !m->heals);
 }
 
+/* The time from a strike of the last fault: just after it begins, in its midst, or after it ends.
+ */
+static uint64_t draw_following(struct draw *d, const struct menu *m, uint64_t timeout_ns)
+{
+    const uint64_t soon_ns = draw_on_log_scale(d, timeout_ns / 128, 2 * timeout_ns);
+    const uint64_t left_ns = d->duration_ns > m->begin_ns ? d->duration_ns - m->begin_ns : 0;
+    const uint64_t lasts_ns = m->for_ns < left_ns ? m->for_ns : left_ns;
+    const uint64_t midst_ns = whole_ms(sim_rng_between(&d->rng, 0, lasts_ns));
+    const uint64_t after_ns = lasts_ns < left_ns ? lasts_ns + soon_ns : midst_ns;
+    return (m->nested ? midst_ns : DRAW_ONE_OF(d, soon_ns, midst_ns, after_ns)) % m->every_ns;
+}
+
 /* A fault repeats during the whole run or in a burst, or it follows each strike of the last one. */
 static void draw_repeating(struct draw *d, struct menu *m, const struct family *family)
 {
@@ -136,8 +149,8 @@ static void draw_repeating(struct draw *d, struct menu *m, const struct family *
     const uint64_t span_ns = d->duration_ns - d->warm_up_ns;
     cJSON *action = action_of(d, family);
     uint64_t for_ns = tree_time(action, "for", 0);
-    if (m->every_ns > 0 && draw_percent(d, 25)) {
-        m->begin_ns += draw_on_log_scale(d, t / 128, 2 * t) % m->every_ns;
+    if (m->every_ns > 0 && (m->nested || draw_percent(d, 35))) {
+        m->begin_ns += draw_following(d, m, t);
         for_ns = for_ns < m->every_ns ? for_ns : tree_round(m->every_ns * 3 / 4);
     } else {
         const bool burst = draw_percent(d, 25);
@@ -147,6 +160,7 @@ static void draw_repeating(struct draw *d, struct menu *m, const struct family *
         m->begin_ns = d->warm_up_ns + whole_ms(m->begin_ns);
         m->end_ns = burst ? m->begin_ns + span_ns / 4 : d->duration_ns;
     }
+    m->for_ns = for_ns;
     const bool ends = must_end(m, action);
     const uint64_t latest_ns = d->duration_ns > for_ns ? d->duration_ns - for_ns - 1 : 0;
     const uint64_t end_ns = ends && latest_ns < m->end_ns ? latest_ns : m->end_ns;
@@ -169,7 +183,8 @@ static void draw_repeating(struct draw *d, struct menu *m, const struct family *
     const bool is_blackout = crashed && strcmp(crashed, d->plan->groups[family->group].name) == 0;
     const bool stops =
         (crashed && !is_blackout) || tree_get(fault, "kill") || tree_get(fault, "starve");
-    if (!ends && draw_percent(d, stops ? 60 : 25)) {
+    const bool is_brief = stops || tree_get(fault, "disk") || for_ns < 4 * t;
+    if (!ends && is_brief && draw_percent(d, stops ? 60 : 25)) {
         draw_trigger(d, family->group, fault);
     }
 }
@@ -225,16 +240,20 @@ static void draw_random(struct draw *d)
 {
     struct menu m = {.heals = true};
     collect(d, &m, sim_rng_u32(&d->rng) | 1u << sim_rng_u32(&d->rng) % d->plan->group_count);
-    const uint64_t repeating = DRAW_ONE_OF(d, 0, 1, 2, 2, 3, 3, 4, 5, 7);
-    const uint64_t long_ones = repeating == 0 ? DRAW_ONE_OF(d, 1, 2)
-                               : m.heals      ? DRAW_ONE_OF(d, 0, 0, 0, 1, 1, 2)
-                                              : DRAW_ONE_OF(d, 0, 1, 1, 2);
+    m.nested = draw_percent(d, 35);
     for (const struct family *family = m.families; family < m.families + m.count; family++) {
-        if (family->favoured && draw_percent(d, 75)) {
-            const bool ends = tree_get(family->templates->child, "for") != NULL;
-            (ends && draw_percent(d, 30) ? draw_long : draw_repeating)(d, &m, family);
+        if (family->favoured && (m.nested || draw_percent(d, 75))) {
+            const bool once = tree_get(family->templates->child, "for") && !m.nested;
+            (once && draw_percent(d, 30) ? draw_long : draw_repeating)(d, &m, family);
         }
     }
+    /* Further faults often stop the system before a variant's own can do harm. */
+    const bool alone = m.nested && m.every_ns > 0 && draw_percent(d, 60);
+    const uint64_t repeating = alone ? 0 : DRAW_ONE_OF(d, 0, 1, 2, 2, 3, 3, 4, 5, 7);
+    const uint64_t long_ones = alone            ? 0
+                               : repeating == 0 ? DRAW_ONE_OF(d, 1, 2)
+                               : m.heals        ? DRAW_ONE_OF(d, 0, 0, 0, 1, 1, 2)
+                                                : DRAW_ONE_OF(d, 0, 1, 1, 2);
     for (uint64_t i = 0; i < repeating && m.count > 0; i++) {
         draw_repeating(d, &m, any_family(d, &m));
     }
