@@ -219,3 +219,20 @@ Test(kafka_guarantees, duplicates_after_a_brief_change_of_leader_are_a_hazard)
                 "resets its sequence numbers");
     remove_folder();
 }
+
+Test(kafka_guarantees, a_loss_after_a_damaged_transaction_log_is_a_hazard)
+{
+    make_folder();
+    EXPECT_EXIT(
+        0, "sweep tests/kafka/epoch_given_twice.json --seeds 1..40 --jobs 1 --set 'checks=[]'");
+    EXPECT_EXIT(1, "sweep tests/kafka/epoch_given_twice.json --seeds 1..40 --jobs 1",
+                "acked_kept violated", "unclean election");
+    remove_folder();
+}
+
+Test(kafka_guarantees, a_broker_that_is_starting_cannot_be_elected)
+{
+    make_folder();
+    EXPECT_EXIT(0, "sweep tests/kafka/fetch_outlives_power_cut.json --seeds 1..40 --jobs 1");
+    remove_folder();
+}

@@ -186,9 +186,13 @@ static const char *replication_hazard(const struct kafka_ledger *l, uint64_t sin
 static const char *loss_reason(const struct kafka_ledger *l, const struct kafka_final_log *log,
                                const struct kafka_write *w)
 {
-    return w->traits & KAFKA_TRAIT_ACKS_1         ? ", which acks=1 allows"
-           : w->leader_epoch < log->unclean_epoch ? UNCLEAN
-                                                  : replication_hazard(l, w->sent_ns, log->min_isr);
+    const char *reason = w->traits & KAFKA_TRAIT_ACKS_1 ? ", which acks=1 allows"
+                         : w->leader_epoch < log->unclean_epoch
+                             ? UNCLEAN
+                             : replication_hazard(l, w->sent_ns, log->min_isr);
+    /* A coordinator whose log lost records hands out a producer epoch again. A leader then takes a
+     * new batch for the retry of an old one. */
+    return reason || !w->txn ? reason : l->damage;
 }
 
 const char *kafka_duplicate_reason(struct kafka_ledger *l, const struct kafka_write *w)

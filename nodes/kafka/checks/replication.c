@@ -64,7 +64,8 @@ static bool is_electable(const struct kafka_broker *b, const struct kafka_replic
     /* The controller may accept a proposal at any moment, unless the broker has restarted since. */
     const bool proposed = leader->pending == KAFKA_ISR_EXPANDS && (leader->pending_isr & self) &&
                           leader->joining_epoch == b->epoch && b->epoch >= 0;
-    return current && (proposed || ((p->isr | p->elr) & self));
+    /* One that is starting has old metadata, and the controller judges it when it registers. */
+    return current && b->state != KAFKA_STARTING && (proposed || ((p->isr | p->elr) & self));
 }
 
 static void judge_commit(struct sim_checker *checker, uint32_t node, const struct kafka_replica *r)
