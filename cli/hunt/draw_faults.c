@@ -274,7 +274,12 @@ void draw_faults(struct draw *d)
         cJSON_ArrayForEach(item, tree_get(part->json, "setup"))
         {
             const uint64_t at_ns = sim_rng_between(&d->rng, d->warm_up_ns, d->duration_ns - 1);
-            (void)add_fault(d, whole_ms(at_ns), draw_fill(d, part->group, item));
+            cJSON *fault = add_fault(d, whole_ms(at_ns), draw_fill(d, part->group, item));
+            const uint64_t begin_ns = tree_time(fault, "at", 0);
+            if (tree_get(fault, "link") && !tree_get(fault, "for") &&
+                begin_ns + 1 < d->duration_ns) {
+                tree_set_time(fault, "for", d->duration_ns - begin_ns - 1); /* As must_end says. */
+            }
         }
     }
     const bool open = !tree_get(stated, "duration") && !tree_get(stated, "settle") &&
