@@ -91,6 +91,7 @@ cli_sources = files(
   'verify/properties.c',
   'verify/releases.c',
   'verify/report.c',
+  'verify/situation.c',
   'verify/translate.c',
   'verify/verify_command.c',
 )

@@ -9,8 +9,11 @@
 /* Close or refuse the connection of `peer`, or with SIM_NOBODY of all nodes. They get
  * SIM_EVENT_CLOSED. */
 void sim_close(struct sim_env *env, uint32_t peer);
-/* Let the next message to `peer` use a new connection. This matters only if TCP is backing off on
- * the old one: that then breaks as after its user timeout. */
+/* The node's connections give up after 924 s, as in Linux, unless the link has a `user_timeout`.
+ * They back off meanwhile, so the node needs time-outs of its own, and sim_reconnect(). */
+void sim_use_linux_tcp(struct sim_env *env);
+/* The next message to `peer` opens a new connection. Until it has arrived, both streams try again
+ * at least once a second. Earlier messages arrive before it, as a closed socket still sends. */
 void sim_reconnect(struct sim_env *env, uint32_t peer);
 /* After a kill, the connections of this process stay open for this long: Linux frees the memory of
  * a process before it closes its files. */

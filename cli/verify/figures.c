@@ -62,6 +62,7 @@ struct verify_tally {
     struct group *groups;
     struct partition *partitions;
     struct office controller;
+    uint64_t calm_until_ns; /* The first fault that is no start of a node. */
 };
 
 struct event {
@@ -286,6 +287,20 @@ static void take_stored(struct verify_tally *t, const struct event *e)
     }
 }
 
+/* A task runs now, unless the event has its own time. */
+static void take_phase(struct verify_tally *t, const struct event *e)
+{
+    for (uint32_t task = 0; task < KAFKA_TASKS && e->now_ns < t->calm_until_ns; task++) {
+        if (strcmp(e->words[1], kafka_task_names[task]) == 0) {
+            for (uint32_t i = 0; task == KAFKA_TASK_ACTIVE && i < VERIFY_NODES_MAX; i++) {
+                t->run->phases_ms[i][task] = 0;
+            }
+            t->run->phases_ms[e->node][task] =
+                (uint32_t)(e->count > 2 ? number_of(e, 2) : e->now_ns / SIM_MS);
+        }
+    }
+}
+
 /* ---- Events --------------------------------------------------------------------------------- */
 
 static const struct {
@@ -305,6 +320,7 @@ static const struct {
     {"leads", 3, false, take_role},            /* topic, partition, leader epoch */
     {"follows", 3, false, take_role},          /* the same */
     {"controls", 1, false, take_control},      /* epoch */
+    {"phase", 1, false, take_phase},           /* task, perhaps its time in ms */
     {"log", 3, true, take_log},                /* topic, partition, first offset */
     {"stored", 0, true, take_stored},          /* values */
 };
@@ -349,7 +365,14 @@ struct verify_tally *verify_tally_new(const struct verify *v, struct verify_run 
                                cluster_alloc(plan->node_count, sizeof *t->nodes),
                                cluster_alloc(plan->group_count, sizeof *t->groups),
                                cluster_alloc(v->partition_count, sizeof *t->partitions),
-                               {SIM_NOBODY}};
+                               {SIM_NOBODY},
+                               SIM_NEVER};
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *f = &plan->faults[i];
+        if (f->kind != SIM_FAULT_RESTART && f->at_ns < t->calm_until_ns) {
+            t->calm_until_ns = f->at_ns;
+        }
+    }
     for (uint32_t p = 0; p < v->partition_count; p++) {
         t->partitions[p].leader.holder = SIM_NOBODY;
     }

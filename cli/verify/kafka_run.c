@@ -76,7 +76,7 @@ static void take_record(void *context, const struct sim_record *record)
 }
 
 /* A terminal gets a bar, and a file a line for each quarter. */
-static void show_progress(const struct verify *v, uint64_t seed, uint64_t now_ns)
+static void show_progress(const struct verify *v, uint64_t now_ns)
 {
     const uint64_t all_ns = v->plan->duration_ns;
     if (now_ns > all_ns) {
@@ -84,15 +84,15 @@ static void show_progress(const struct verify *v, uint64_t seed, uint64_t now_ns
     }
     if (progress_is_due()) {
         progress_show("Kafka %s, seed %" PRIu64 " %s %" PRIu64 " of %" PRIu64 " s", v->version,
-                      seed, progress_bar(now_ns, all_ns).text, now_ns / SIM_S, all_ns / SIM_S);
+                      v->seed, progress_bar(now_ns, all_ns).text, now_ns / SIM_S, all_ns / SIM_S);
     } else if (!isatty(STDERR_FILENO) && now_ns * 4 / all_ns > (now_ns - STEP_NS) * 4 / all_ns) {
-        errors_note("Kafka %s, seed %" PRIu64 ": %" PRIu64 " of %" PRIu64 " s", v->version, seed,
+        errors_note("Kafka %s, seed %" PRIu64 ": %" PRIu64 " of %" PRIu64 " s", v->version, v->seed,
                     now_ns / SIM_S, all_ns / SIM_S);
     }
 }
 
-bool verify_run_kafka(const struct verify *v, const struct sim_plan *real, uint64_t seed, FILE *log,
-                      struct verify_run *run)
+static bool play(const struct verify *v, const struct sim_plan *real, FILE *log,
+                 struct verify_run *run)
 {
     struct listener l = {v, verify_tally_new(v, run), log,
                          cluster_alloc(real->node_count, sizeof *l.complaints),
@@ -107,14 +107,14 @@ bool verify_run_kafka(const struct verify *v, const struct sim_plan *real, uint6
     enum runner_end end = RUNNER_IMPOSSIBLE;
     if (runner_init(&runner, real)) {
         runner.stop = &interrupt_signal;
-        end = runner_begin(&runner, real, seed, &sink, &world);
+        end = runner_begin(&runner, real, v->seed, &sink, &world);
     }
     bool complete = false;
     for (uint64_t until_ns = STEP_NS; end == RUNNER_UNTIL && !complete && !l.failed;
          until_ns += STEP_NS) {
         end = runner_go(&runner, world, until_ns);
         complete = until_ns > v->plan->duration_ns + 1 && l.reported == l.reporting;
-        show_progress(v, seed, until_ns);
+        show_progress(v, until_ns);
     }
     progress_end();
     if (!complete && !l.failed && !interrupted()) {
@@ -128,4 +128,13 @@ bool verify_run_kafka(const struct verify *v, const struct sim_plan *real, uint6
     verify_tally_finish(l.tally);
     free(l.complaints);
     return complete && !l.failed;
+}
+
+bool verify_run_kafka(const struct verify *v, FILE *log, struct verify_run *run)
+{
+    struct sim_plan real = {0};
+    const bool good = verify_translate(v, &real) && play(v, &real, log, run);
+    sim_plan_release(&real);
+    verify_situation(v, run);
+    return good;
 }

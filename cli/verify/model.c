@@ -122,26 +122,27 @@ static void take_figures(const struct sim_world *world, struct verify_run *run)
     }
 }
 
-bool verify_run_model(struct verify *v, uint64_t seed, struct verify_run *run)
+bool verify_run_model(struct verify *v, const struct sim_plan *plan, uint64_t seed,
+                      struct verify_run *run)
 {
     struct runner runner = {0};
     struct listener listener = {NULL, run};
-    const struct sim_sink sink = {.context = &listener, .observed = observed};
+    const struct sim_sink sink = {.context = &listener, .observed = run ? observed : NULL};
     enum runner_end end = RUNNER_IMPOSSIBLE;
-    if (runner_init(&runner, v->plan)) {
+    if (runner_init(&runner, plan)) {
         runner.stop = &interrupt_signal;
-        end = runner_begin(&runner, v->plan, seed, &sink, &listener.world);
+        end = runner_begin(&runner, plan, seed, &sink, &listener.world);
     }
-    const bool looks = v->topic_count == 0;
+    const bool looks = !run;
     for (uint64_t until_ns = LOOK_NS; end == RUNNER_UNTIL; until_ns += LOOK_NS) {
         end = runner_go(&runner, listener.world, looks ? until_ns : SIM_NEVER);
         if (looks && end == RUNNER_UNTIL) {
             look_for_topics(v, listener.world);
         }
     }
-    if (end == RUNNER_DONE) {
+    if (end == RUNNER_DONE && run) {
         take_figures(listener.world, run);
-    } else if (!interrupted()) {
+    } else if (end != RUNNER_DONE && !interrupted()) {
         errors_add("the model cannot play the scenario: %s", runner.problem);
     }
     runner_release(&runner);

@@ -13,7 +13,6 @@
 #include "scenarios/src/write/write.h"
 
 #define OLDEST_RELEASE 309
-#define NODES_MAX 40                     /* Each is a JVM. */
 #define RECORDS_MAX 2000000              /* Of all producers, */
 #define BYTES_MAX (UINT64_C(1000) << 20) /* and their size. A broker's files are in memory. */
 
@@ -88,6 +87,7 @@ static void review_settings(struct review *r, const struct sim_plan_node *node, 
                                                 "initial.controllers",
                                                 "kraft.version",
                                                 "leader.replication.throttled.rate",
+                                                "phases",
                                                 "polls_on",
                                                 "producer_byte_rate",
                                                 "request.handler.time.us",
@@ -277,8 +277,8 @@ bool verify_is_playable(struct verify *v, const char *file)
     if (plan->workload_count > 0) {
         refuse(&r, "\"clients\"; use the kinds kafka_producer and kafka_consumer");
     }
-    if (plan->node_count > NODES_MAX) {
-        refuse(&r, "%u nodes; the limit is %d", plan->node_count, NODES_MAX);
+    if (plan->node_count > VERIFY_NODES_MAX) {
+        refuse(&r, "%u nodes; the limit is %d", plan->node_count, VERIFY_NODES_MAX);
     }
     return r.playable;
 }

@@ -10,6 +10,8 @@
 
 #define PORT 9092
 #define FIRST_CONTROLLER_ID 1001
+#define STAGGER_MS                                                                                 \
+    200 /* Between the starts of consumers, so that both sides agree on their order. */
 
 struct writer {
     const struct verify *v;
@@ -169,7 +171,6 @@ static void put_features(const struct writer *w)
 static void put_server(const struct writer *w, bool is_broker)
 {
     const struct sim_plan_group *voters = &w->plan->groups[w->v->controllers];
-    const uint32_t start = sim_setting_named(w->node->kind, "jvm.start.time");
     (void)fprintf(w->out, "process.roles=%s\nnode.id=%u\ncontroller.listener.names=CONTROLLER\n",
                   is_broker ? "broker" : "controller",
                   w->place + (is_broker ? 1 : FIRST_CONTROLLER_ID));
@@ -186,8 +187,8 @@ static void put_server(const struct writer *w, bool is_broker)
                 w->out);
     put_settings(w, false);
     put_features(w);
-    (void)fprintf(w->out, "fallacy.end=%" PRIu64 "\nfallacy.jvm.start.time=", w->plan->duration_ns);
-    put_setting(w, start);
+    (void)fprintf(w->out, "fallacy.end=%" PRIu64 "\nfallacy.jvm.start.time=%" PRId64 "\n",
+                  w->plan->duration_ns, verify_drawn(w->v, "jvm.start.time").low);
     if (!is_broker) {
         return;
     }
@@ -249,6 +250,7 @@ static void put_client(const struct writer *w)
     put_orders(w, 0);
     if (verify_role(w->node) == VERIFY_CONSUMER) {
         put_assigned(w);
+        (void)fprintf(w->out, "fallacy.stagger.ms=%u\n", w->place * STAGGER_MS);
         if (kafka_value(w->node, "enable.auto.commit") || kafka_value(w->node, "group.id") < 0) {
             (void)fputs("fallacy.manual_commit=\n", w->out);
         }

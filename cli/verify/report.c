@@ -200,16 +200,15 @@ static void print_head(const struct comparison *c, const struct scenario *scenar
     printf("\n  %-34s  %-24s  %s\n", "median (range)", model, real);
 }
 
-static bool heals_a_cut(const struct sim_plan *plan)
+/* What lets `run` and `lab` repeat the model's side. */
+static void print_situation(const struct verify_runs *real)
 {
-    bool cuts = false, heals = false;
-    for (uint32_t i = 0; i < plan->fault_count; i++) {
-        const struct sim_fault *f = &plan->faults[i];
-        const bool is_cut = f->kind == SIM_FAULT_PARTITION || f->kind == SIM_FAULT_FIREWALL;
-        cuts = cuts || is_cut;
-        heals = heals || f->kind == SIM_FAULT_HEAL || (is_cut && f->for_ns > 0);
+    const struct option_list *sets = &real->runs[0].situation;
+    printf("To see the model in the situation of Kafka's seed %" PRIu64 ", give `run` these:\n",
+           real->first_seed);
+    for (size_t i = 0; i < sets->count; i++) {
+        printf("  --set '%s'%s\n", sets->items[i], i + 1 < sets->count ? " \\" : "");
     }
-    return cuts && heals;
 }
 
 static void print_conclusion(const struct comparison *c)
@@ -221,14 +220,11 @@ static void print_conclusion(const struct comparison *c)
     }
     printf("\n%sThe model differs from Kafka in %u of %u rows.%s\n", COLOUR_RED, c->differing,
            c->compared, COLOUR_OFF);
-    if (heals_a_cut(c->v->plan)) {
-        printf("After a cut, the two sides resume their connections differently; see "
-               "docs/kafka/verify.md.\n");
-    }
     if (c->within_spread && c->real->count < 5) {
         printf("Some seeds of the model do as Kafka did, so chance may be the cause. Try --seeds "
                "1..5.\n");
     }
+    print_situation(c->real);
 }
 
 int verify_report(const struct verify *v, const struct scenario *scenario,
@@ -245,6 +241,12 @@ int verify_report(const struct verify *v, const struct scenario *scenario,
         result_json_seed(object, "first_seed", real->first_seed);
         result_json_u64(object, "model_runs", model->count);
         result_json_u64(object, "kafka_runs", real->count);
+        cJSON *situations = cJSON_AddArrayToObject(object, "situations");
+        for (size_t i = 0; i < real->count; i++) {
+            const struct option_list *sets = &real->runs[i].situation;
+            (void)cJSON_AddItemToArray(situations,
+                                       cJSON_CreateStringArray(sets->items, (int)sets->count));
+        }
         c.rows = cJSON_AddArrayToObject(object, "figures");
     } else {
         print_head(&c, scenario);

@@ -8,10 +8,8 @@
 #include "nodes/server/product.h"
 #include "reports/base/errors.h"
 
-#define REPORT_NS                                                                                  \
-    (25 * SIM_S)     /* After the end, the brokers have this long to report their logs.            \
-                      */
-#define HEAP_MIB 512 /* Beside a producer's buffer. */
+#define REPORT_NS (25 * SIM_S) /* After the end, for the brokers to report their logs. */
+#define HEAP_MIB 512           /* Beside a producer's buffer. */
 
 /* The plan takes the text, and has room for it. */
 static struct sim_value add_text(struct sim_plan *plan, char *text)
@@ -45,9 +43,8 @@ static void translate_node(const struct verify *v, struct sim_plan *real, uint32
         node->settings[i] = node->kind->settings[i].standard;
     }
     node->settings[SERVER_CONFIGURATION] = add_text(real, verify_properties(v, number));
-    const uint32_t kill_time = sim_setting_named(model->kind, "jvm.kill.time");
-    if (kill_time != SIM_NOBODY) {
-        node->settings[SERVER_KILL_TIME] = model->settings[kill_time];
+    if (verify_role(model) <= VERIFY_BROKER) {
+        node->settings[SERVER_KILL_TIME] = verify_drawn(v, "jvm.kill.time");
     }
     if (java) {
         node->settings[SERVER_ARGUMENTS] = add_text(real, java_arguments(v, model));

@@ -4,7 +4,7 @@
  *     playable.c         what can be played   properties.c  the settings of each real node
  *     model.c            the model's runs     kafka_run.c   a run of those
  *     releases.c         Java and the jars    figures.c     figures from its events
- *     report.c           the comparison
+ *     report.c           the comparison       situation.c   what the model takes from them
  *
  * The real nodes are in nodes/server/products/kafka/verify and nodes/server/products/librdkafka. */
 #ifndef CLI_VERIFY_VERIFY_H
@@ -13,7 +13,9 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "cli/common/options.h"
 #include "cli/kafka/cluster/cluster.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/metadata/image.h"
 #include "scenarios/src/run/runner.h"
 #include "scenarios/src/scenario.h"
@@ -21,6 +23,7 @@
 
 /* Producers' errors that are retried count only from then on, when the cluster has started. */
 #define VERIFY_STARTED_NS (6 * SIM_S)
+#define VERIFY_NODES_MAX 40 /* Each is a JVM. */
 #define VERIFY_ERRORS_MAX 32
 #define VERIFY_ERROR_BYTES 48
 
@@ -50,6 +53,9 @@ struct verify_run {
     uint64_t (*figures)[VERIFY_FIGURES]; /* By group; SIM_UNMEASURED if it has none. */
     char errors[VERIFY_ERRORS_MAX][VERIFY_ERROR_BYTES]; /* That producers got. */
     uint32_t error_count;
+    /* Of Kafka's runs. */
+    uint32_t phases_ms[VERIFY_NODES_MAX][KAFKA_TASKS]; /* The last before the first fault. */
+    struct option_list situation;                      /* It owns the texts. */
 };
 
 struct verify_runs {
@@ -62,6 +68,7 @@ struct verify {
     const struct sim_plan *plan; /* With the model's kinds. */
     uint32_t controllers;        /* Their group, */
     uint32_t brokers;            /* and that of the brokers. */
+    uint64_t seed;               /* Of the current run of Kafka. */
     /* The topics as the model has created them, so that Kafka gets the same replicas. */
     struct kafka_topic *topics;
     uint32_t topic_count;
@@ -85,10 +92,11 @@ bool verify_is_real_setting(const struct sim_plan_node *node, const char *name);
 void verify_order(const struct sim_plan *plan, const struct sim_fault *fault, char *text,
                   size_t size_bytes);
 
-/* model.c. The first run also finds the topics. False after an error. */
+/* model.c. Without a `run`, the model only finds the topics. False after an error. */
 void verify_run_init(struct verify_run *run, const struct sim_plan *plan);
 void verify_note_error(struct verify_run *run, const char *name); /* Its first word counts. */
-bool verify_run_model(struct verify *v, uint64_t seed, struct verify_run *run);
+bool verify_run_model(struct verify *v, const struct sim_plan *plan, uint64_t seed,
+                      struct verify_run *run);
 const struct kafka_topic *verify_topic(const struct verify *v, const char *name); /* Or NULL. */
 
 /* releases.c: find Java and the releases, and compile the nodes unless the cache has them. `wanted`
@@ -102,10 +110,15 @@ char *verify_properties(const struct verify *v, uint32_t node);
  * start once more to report their logs. */
 bool verify_translate(const struct verify *v, struct sim_plan *real);
 
+/* situation.c */
+/* The one value that the current run takes from a range of times of the servers. */
+struct sim_value verify_drawn(const struct verify *v, const char *name);
+/* Fill in the situation of a run of Kafka that is over. */
+void verify_situation(const struct verify *v, struct verify_run *run);
+
 /* kafka_run.c. `log` gets all lines of all nodes, and may be NULL. False after an error or a
  * signal. */
-bool verify_run_kafka(const struct verify *v, const struct sim_plan *real, uint64_t seed, FILE *log,
-                      struct verify_run *run);
+bool verify_run_kafka(const struct verify *v, FILE *log, struct verify_run *run);
 
 /* report.c */
 /* Does the model's median agree with Kafka's `count` values, which are sorted? */

@@ -33,26 +33,53 @@ static void begin_runs(struct verify_runs *runs, const struct sim_plan *plan, ui
 static void release_runs(struct verify_runs *runs)
 {
     for (size_t i = 0; i < runs->count; i++) {
+        const struct option_list *sets = &runs->runs[i].situation;
+        for (size_t k = 0; k < sets->count; k++) {
+            free((void *)sets->items[k]);
+        }
+        free((void *)sets->items);
         free(runs->runs[i].figures);
     }
     free(runs->runs);
 }
 
-static bool play_kafka(const struct request *request, const struct verify *v,
-                       struct verify_runs *real)
+/* With the user's changes, and then `more`. */
+static bool load(const struct request *request, struct scenario *scenario,
+                 const struct option_list *more)
 {
-    struct sim_plan plan = {0};
+    struct option_list sets = {
+        (const char **)cluster_alloc(request->sets.count + more->count + 1, sizeof(char *))};
+    for (size_t i = 0; i < request->sets.count + more->count; i++) {
+        sets.items[sets.count++] =
+            i < request->sets.count ? request->sets.items[i] : more->items[i - request->sets.count];
+    }
+    sets.items[sets.count++] = "checks=all"; /* The figures belong to checks. */
+    const char *file = catalogue_scenario(request->words[1]);
+    const bool good = file && options_load(scenario, file, &sets);
+    free((void *)sets.items);
+    return good;
+}
+
+/* Each run of Kafka gives its situation to an equal share of the model's runs. */
+static bool play_both(const struct request *request, struct verify *v, struct verify_runs *model,
+                      struct verify_runs *real)
+{
     FILE *log = request->log ? fopen(request->log, "we") : NULL;
-    bool good = (!request->log || log ||
-                 errors_add("cannot write %s: %s", request->log, strerror(errno))) &&
-                verify_translate(v, &plan);
-    for (size_t i = 0; good && i < real->count; i++) {
-        good = verify_run_kafka(v, &plan, real->first_seed + i, log, &real->runs[i]);
+    bool good =
+        !request->log || log || errors_add("cannot write %s: %s", request->log, strerror(errno));
+    for (size_t k = 0; good && k < real->count; k++) {
+        struct scenario placed = {0};
+        v->seed = real->first_seed + k;
+        good = verify_run_kafka(v, log, &real->runs[k]) &&
+               load(request, &placed, &real->runs[k].situation);
+        for (size_t i = k; good && i < model->count; i += real->count) {
+            good = verify_run_model(v, &placed.plan, model->first_seed + i, &model->runs[i]);
+        }
+        scenario_release(&placed);
     }
     if (log && fclose(log) != 0) {
         good = errors_add("cannot write %s: %s", request->log, strerror(errno));
     }
-    sim_plan_release(&plan);
     return good;
 }
 
@@ -62,17 +89,15 @@ static int play(const struct request *request, const struct scenario *scenario)
     struct verify_runs model, real;
     const size_t count = (size_t)(request->last - request->first) + 1;
     begin_runs(&real, v.plan, request->first, count);
-    begin_runs(&model, v.plan, request->first, count > MODEL_SEEDS ? count : MODEL_SEEDS);
+    begin_runs(&model, v.plan, request->first, (MODEL_SEEDS + count - 1) / count * count);
     bool good = verify_is_playable(&v, scenario->file) &&
                 (scenario_trusted ||
                  errors_add("verify starts real programs with the scenario's settings; add --trust "
                             "if you trust it"));
     interrupt_catch();
     good = good && verify_prepare(&v, request->release);
-    for (size_t i = 0; good && i < model.count; i++) {
-        good = verify_run_model(&v, model.first_seed + i, &model.runs[i]);
-    }
-    good = good && play_kafka(request, &v, &real);
+    good = good && verify_run_model(&v, v.plan, request->first, NULL) &&
+           play_both(request, &v, &model, &real);
     const int code = good            ? verify_report(&v, scenario, &model, &real, request->json)
                      : interrupted() ? interrupt_exit_code()
                                      : EXIT_INPUT;
@@ -97,24 +122,15 @@ int command_kafka_verify(int argc, char **argv)
     if (!options_read(options, argc, argv, request.words, 2, 2)) {
         return EXIT_INPUT;
     }
-    /* The figures belong to checks, and the scenario may have switched some off. */
-    struct option_list sets = {
-        (const char **)cluster_alloc(request.sets.count + 1, sizeof(char *))};
-    for (; sets.count < request.sets.count; sets.count++) {
-        sets.items[sets.count] = request.sets.items[sets.count];
-    }
-    sets.items[sets.count++] = "checks=all";
     struct scenario scenario = {0};
-    const char *file = catalogue_scenario(request.words[1]);
     int code = EXIT_INPUT;
     if (options_seeds(request.seeds, &request.first, &request.last) &&
         (request.last - request.first < SEEDS_MAX ||
          errors_add("--seeds: at most %d, because each takes a minute or more", SEEDS_MAX)) &&
-        file && options_load(&scenario, file, &sets)) {
+        load(&request, &scenario, &(struct option_list){0})) {
         code = play(&request, &scenario);
     }
     scenario_release(&scenario);
-    free((void *)sets.items);
     free((void *)request.sets.items);
     return code;
 }

@@ -1,6 +1,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/checks/checks.h"
 #include "nodes/kafka/common/jvm.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/zk/broker.h"
 #include "sim/process.h"
@@ -277,11 +278,12 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
     kafka_image_init(&b->image);
     kafka_zk_boot(b, env);
     if (!b->zk) {
+        sim_use_linux_tcp(env);
         kafka_observe(b, env);
         kafka_heartbeat(b, env);
     }
     sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK,
-                  kafka_phase(env, kafka_ms(env, KAFKA_SET_LAG) / 2));
+                  kafka_phase_of(env, KAFKA_TASK_ISR_CHECK, kafka_ms(env, KAFKA_SET_LAG) / 2));
 }
 
 static void stopped_event(const struct kafka_broker *b, struct sim_env *env,
@@ -317,6 +319,7 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     } else if (event->kind == SIM_EVENT_CLOSED) {
         kafka_requests_closed(b, env, event->from, 0);
         kafka_verification_closed(b, env, event->from);
+        kafka_markers_closed(b, event->from);
         kafka_fetch_closed(b, env, event->from);
         kafka_observe_closed(b, env, event->from);
     } else if (event->kind == SIM_EVENT_RESUME) {

@@ -1,6 +1,7 @@
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/checks/quorum.h"
 #include "nodes/kafka/common/jvm.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/zk/migration.h"
 
@@ -122,11 +123,13 @@ static void activate(struct kafka_controller *c, struct sim_env *env)
     apply_until(c, env, c->quorum.log.end);
     kafka_sessions_begin(c, env);
     kafka_configure_topics(c, env);
-    sim_timer_set(env, c->timers + KAFKA_TIMER_SESSIONS,
-                  kafka_phase(env, kafka_ms(env, KAFKA_CONTROLLER_SESSION) / 8));
-    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
-    sim_timer_set(env, c->timers + KAFKA_TIMER_UNCLEAN,
-                  kafka_phase(env, kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL)));
+    sim_timer_set(
+        env, c->timers + KAFKA_TIMER_SESSIONS,
+        kafka_phase_of(env, KAFKA_TASK_ACTIVE, kafka_ms(env, KAFKA_CONTROLLER_SESSION) / 8));
+    kafka_create_topics_soon(c, env);
+    sim_timer_set(
+        env, c->timers + KAFKA_TIMER_UNCLEAN,
+        kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_CONTROLLER_UNCLEAN_INTERVAL)));
     if (is_balancing_periodic(c)) {
         balance_later(c, env);
     }
@@ -283,6 +286,7 @@ static void boot(struct kafka_controller *c, struct sim_env *env)
         .snapshot_ns = kafka_ms(env, KAFKA_CONTROLLER_SNAPSHOT_INTERVAL),
         .initial_voters = (uint32_t)sim_setting(env, KAFKA_CONTROLLER_INITIAL_VOTERS),
         .dynamic = sim_setting(env, KAFKA_CONTROLLER_KRAFT_VERSION) > 0,
+        .campaigns_first = kafka_given_ns(env, KAFKA_TASK_ACTIVE) > 0,
         .rules = c->rules,
         .bugs = c->bugs};
     c->timers = sim_timers(env, KAFKA_CONTROLLER_TIMERS);

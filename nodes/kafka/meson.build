@@ -48,6 +48,7 @@ nodes_sources += files(
   'common/bugs.c',
   'common/errors.c',
   'common/jvm.c',
+  'common/phases.c',
   'common/protocol.c',
   'common/server.c',
   'common/version.c',

@@ -165,6 +165,7 @@ static void boot(struct server *server, struct sim_env *env)
         .cpus = (uint32_t)sim_setting(env, SERVER_CPUS),
         .memory_bytes = (uint64_t)sim_setting(env, SERVER_MEMORY),
         .open_folders = given_or(env, SERVER_OPEN_FOLDERS, NULL),
+        .linux_timers = description->linux_timers,
     };
     sim_observe(env, SIM_NOBODY,
                 &(struct server_observation){SERVER_BOOTED, .again = sim_boots(env) > 1});

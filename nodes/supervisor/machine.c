@@ -84,6 +84,7 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     m->env = env;
     m->disk = disk_of(env);
     m->cpus = options->cpus;
+    m->linux_timers = options->linux_timers;
     m->memory_bytes = options->memory_bytes;
     m->timer = sim_timers(env, 1);
     m->buffer = disk_alloc(TRANSFER_BYTES);

@@ -31,6 +31,7 @@ struct machine_options {
     uint64_t memory_bytes; /* The limit for all programs together, and again for their files. */
     /* Real folders in which changes reach the real file system, separated by ':'; may be NULL. */
     const char *open_folders;
+    bool linux_timers; /* Old TCP connections back off, and epoll_wait() has Linux's slack. */
 };
 
 /* Call at SIM_EVENT_BOOT. The disk is as the last crash, kill or wipe left it. The machine keeps

@@ -22,7 +22,8 @@ bool sim_node_speaks(const struct sim_env *env, uint32_t node, const struct sim_
 
 /* The node's streams carry the TCP connections of a real program. They then give up as late as
  * Linux does, unless the link has its own `user_timeout`. All connections between two hosts share
- * a stream, so it retransmits at least once a second, as a new connection would. */
+ * a stream, so it retransmits at least once a second, as a new connection would. A node that
+ * reports each new connection can use sim_use_linux_tcp() of sim/process.h instead. */
 void sim_use_shared_streams(struct sim_env *env);
 
 /* As sim_send_as(), on a stream or as a datagram, whatever the link's `transport` is. */

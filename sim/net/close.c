@@ -93,27 +93,29 @@ void sim_close(struct sim_env *env, uint32_t peer)
     }
 }
 
-static bool backs_off(const struct sim_stream *s)
+/* The next message stands for a packet of a handshake, so it must not wait for a back-off. */
+static void hurry(struct sim_world *world, struct sim_stream *s)
 {
-    return s && s->epoch != 0 && s->state == SIM_STREAM_LOSS && s->backoff > 0;
-}
-
-/* A message that the plan delays must arrive, as one does that is on its way at a close(). */
-static bool has_scripted_fate(const struct sim_plan *plan, uint32_t from, uint32_t to)
-{
-    for (uint32_t i = 0; i < plan->fate_count; i++) {
-        if (plan->fates[i].from == from && plan->fates[i].to == to) {
-            return true;
-        }
+    if (!s || s->epoch == 0) {
+        return;
     }
-    return false;
+    const bool waits = s->state == SIM_STREAM_LOSS || s->state == SIM_STREAM_CONNECTING;
+    if (waits && s->timer_ns != SIM_NEVER && !sim_sender_is_eager(s)) {
+        sim_sender_set_timer(world, s, (enum sim_stream_timer)s->timer, world->now_ns);
+    }
+    s->opening_end = s->written + 1;
 }
 
 void sim_reconnect(struct sim_env *env, uint32_t peer)
 {
-    struct sim_stream *own = stream_of(env->world, env->id, peer);
-    if (own && (backs_off(own) || backs_off(own->back->stream)) &&
-        !has_scripted_fate(env->world->plan, env->id, peer)) {
-        sim_stream_time_out(env->world, own);
+    hurry(env->world, stream_of(env->world, env->id, peer));
+    hurry(env->world, stream_of(env->world, peer, env->id));
+}
+
+void sim_use_linux_tcp(struct sim_env *env)
+{
+    if (!env->linux_tcp) {
+        env->linux_tcp = true;
+        sim_net_refresh(env->world);
     }
 }

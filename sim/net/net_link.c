@@ -61,6 +61,12 @@ static const struct sim_knob_set *intern(struct sim_world *world,
     return set;
 }
 
+static bool is_like_linux(const struct sim_world *world, uint32_t from, uint32_t to)
+{
+    return from < world->server_count && to < world->server_count &&
+           (world->nodes[from].linux_tcp || world->nodes[to].linux_tcp);
+}
+
 static bool is_shared(const struct sim_world *world, uint32_t from, uint32_t to)
 {
     return from < world->server_count && to < world->server_count &&
@@ -75,7 +81,7 @@ static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32
     struct sim_link_knobs knobs;
     /* With the padding, since sets are compared as bytes. */
     memcpy(&knobs, &world->link_defaults, sizeof knobs);
-    if (is_shared(world, from, to)) {
+    if (is_shared(world, from, to) || is_like_linux(world, from, to)) {
         knobs.user_timeout_ns = 924 * SIM_S; /* Linux's tcp_retries2 = 15. */
     }
     const struct sim_plan *plan = world->plan;

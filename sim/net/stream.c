@@ -66,7 +66,7 @@ static void connect(struct sim_world *world, struct sim_stream *s)
         s->connected_ns = done < s->connected_ns ? done : s->connected_ns;
     }
     const uint64_t retry =
-        sim_add_sat(world->now_ns, CONNECT_RETRY_NS << (s->link->shared ? 0 : s->backoff));
+        sim_add_sat(world->now_ns, CONNECT_RETRY_NS << (sim_sender_is_eager(s) ? 0 : s->backoff));
     const uint64_t end = sim_add_sat(s->answered_ns, s->link->set->knobs.user_timeout_ns);
     if (s->connected_ns <= retry) {
         s->state = SIM_STREAM_HANDSHAKE;
@@ -85,6 +85,7 @@ static void open(struct sim_world *world, struct sim_stream *s, uint32_t epoch)
     drop_all(world, s); /* Messages of a connection that a crash ended. */
     s->epoch = epoch;
     s->written = 0;
+    s->opening_end = 0;
     s->sent = 0;
     s->received = 0;
     s->link->last_arrival_ns = 0;

@@ -122,6 +122,7 @@ struct sim_stream {
     uint64_t probe_end;   /* 0: no tail loss probe is out. */
     bool probe_needed;
     uint32_t backoff;
+    uint64_t opening_end;  /* Bytes before this one hold up a new connection: sim_reconnect(). */
     uint32_t timer;        /* enum sim_stream_timer */
     uint64_t timer_ns;     /* SIM_NEVER: not set. */
     uint64_t queued_ns;    /* Time of its pending event. */
@@ -192,6 +193,8 @@ void sim_sender_acknowledged(struct sim_world *world, struct sim_stream *s,
 void sim_sender_timeout(struct sim_world *world, struct sim_stream *s);
 
 /* ---- stream_timer.c -------------------------------------------------------------------- */
+/* Does it try at least once a second, as a new connection does, however long it has failed? */
+bool sim_sender_is_eager(const struct sim_stream *s);
 /* Has nothing been acknowledged for as long as the user's timeout? */
 bool sim_sender_gives_up(const struct sim_world *world, const struct sim_stream *s);
 void sim_sender_set_timer(struct sim_world *world, struct sim_stream *s,

@@ -3,6 +3,7 @@
 #include "sim/net/stream_sender.h"
 
 #define RTO_MAX_NS (120 * SIM_S) /* Linux's TCP_RTO_MAX. */
+#define JIFFY_NS (4 * SIM_MS)    /* Debian's kernels have HZ=250. */
 
 /* ---- Round trips ------------------------------------------------------------------------- */
 
@@ -47,12 +48,18 @@ void sim_sender_estimate_round_trip(struct sim_world *world, struct sim_stream *
     }
 }
 
+bool sim_sender_is_eager(const struct sim_stream *s)
+{
+    return s->link->shared || (s->segments ? s->segments->start : s->sent) < s->opening_end;
+}
+
 uint64_t sim_sender_timeout_ns(const struct sim_stream *s)
 {
     const uint64_t spread =
         4 * s->deviation_ns > SIM_STREAM_RTO_MIN_NS ? 4 * s->deviation_ns : SIM_STREAM_RTO_MIN_NS;
     uint64_t timeout = s->rtt_ns + spread;
-    const uint64_t doubles_below = s->link->shared ? SIM_S / 2 : RTO_MAX_NS;
+    const uint64_t doubles_below =
+        s->backoff > 0 && sim_sender_is_eager(s) ? SIM_S / 2 : RTO_MAX_NS;
     for (uint32_t i = 0; i < s->backoff && timeout < doubles_below; i++) {
         timeout *= 2;
     }
@@ -100,9 +107,24 @@ static void set_timeout(struct sim_world *world, struct sim_stream *s, enum sim_
     sim_sender_set_timer(world, s, timer, when < end ? when : end);
 }
 
+/* Linux's timer wheel is the coarser the longer a timer runs, and always rounds up (calc_index() in
+ * kernel/time/timer.c). So the seventh attempt comes after 13.3 s, not after 12.8 s. */
+static uint64_t on_wheel_ns(const struct sim_world *world, uint64_t timeout_ns)
+{
+    const uint64_t whole_ns = (timeout_ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
+    uint64_t step_ns = JIFFY_NS;
+    while (whole_ns >= 63 * step_ns) {
+        step_ns *= 8;
+    }
+    return whole_ns + step_ns - (world->now_ns + whole_ns) % step_ns;
+}
+
 void sim_sender_set_retransmission(struct sim_world *world, struct sim_stream *s)
 {
-    set_timeout(world, s, SIM_TIMER_RETRANSMIT, sim_sender_timeout_ns(s));
+    const uint64_t timeout_ns = sim_sender_timeout_ns(s);
+    const bool like_linux = world->nodes[s->from].linux_tcp || world->nodes[s->to].linux_tcp;
+    set_timeout(world, s, SIM_TIMER_RETRANSMIT,
+                like_linux ? on_wheel_ns(world, timeout_ns) : timeout_ns);
 }
 
 /* A tail loss probe after two round trips, but no later than the retransmission timeout, which

@@ -196,6 +196,7 @@ struct sim_env {
     uint64_t data_lost_ns;   /* When its disk last lost or corrupted data; 0: never. */
     struct sim_outside_disk outside;
     bool shares_streams; /* sim_use_shared_streams() */
+    bool linux_tcp;      /* sim_use_linux_tcp() */
 };
 
 struct sim_caller;         /* call.c */

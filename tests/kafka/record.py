@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
-"""record.py PROGRAM NAME [OPTION]...: plays a scenario with `kafka verify`, and keeps what Kafka did.
+"""Plays scenarios with `kafka verify`, and keeps what Kafka did in real/simulated.json.
 
-NAME is a scenario's path from the root of the project, or a number for draw.py. The figures replace those of
-that name in real/simulated.json. The options go to `kafka verify`.
+A name is a scenario's path from the root of the project, a number for draw.py, or a range such as 1..12.
+Names that the file has are skipped, so an interrupted command can be repeated.
 """
 
+import argparse
 import fcntl
 import json
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -37,7 +39,7 @@ def scenario_file(name: str, folder: str) -> Path:
 
 
 def kafka_side(result: dict[str, Any]) -> dict[str, Any]:
-    """In the form of real/measured.json."""
+    """In the form of real/measured.json, with the changes that put the model into the same situation."""
     side: dict[str, Any] = {"errors": [error["name"] for error in result["producer_errors"]
                                        if 2 * error["kafka_runs"] > result["kafka_runs"]]}
     for figure in result["figures"]:
@@ -46,7 +48,7 @@ def kafka_side(result: dict[str, Any]) -> dict[str, Any]:
             side[f"{figure['name']}_s"] = [round(value / 1e9, 2) for value in values]
         else:
             side[figure["name"]] = values
-    return side
+    return side | {"situation": result["situations"][0]}
 
 
 def keep(name: str, side: dict[str, Any]) -> None:
@@ -60,19 +62,38 @@ def keep(name: str, side: dict[str, Any]) -> None:
         file.write("{\n" + ",\n".join(lines) + "\n}\n")
 
 
-def main() -> int:
-    program, name, *options = sys.argv[1:]
+def record(name: str, options: argparse.Namespace) -> int:
+    log = ["--log", str(options.logs / f"{Path(name).stem}.log")] if options.logs else []
     with tempfile.TemporaryDirectory() as folder:
-        file = scenario_file(name, folder)
-        command = [program, "kafka", "verify", str(file), "--trust", "--json", *options]
-        done = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode <= 1:
-        result = json.loads(done.stdout)
-        keep(name, kafka_side(result))
-        rows = result["figures"] + result["producer_errors"]
-        differing = [row["name"] for row in rows if not row["agrees"]]
-        print(f"{name}: {'differs in ' + ', '.join(differing) if differing else 'agrees'}")
+        command = [options.program, "kafka", "verify", str(scenario_file(name, folder)), "--trust", "--json"]
+        done = subprocess.run(command + log, capture_output=True, text=True, check=False)
+    if done.returncode not in (0, 1):
+        print(f"{name}: could not be played\n{done.stderr}{done.stdout}", flush=True)
+        return 2
+    result = json.loads(done.stdout)
+    keep(name, kafka_side(result))
+    differing = [row["name"] for row in result["figures"] + result["producer_errors"] if not row["agrees"]]
+    print(f"{name}: {'differs in ' + ', '.join(differing) if differing else 'agrees'}", flush=True)
     return done.returncode
+
+
+def expand(word: str) -> list[str]:
+    first, _, last = word.partition("..")
+    return list(map(str, range(int(first), int(last) + 1))) if first.isdigit() and last.isdigit() else [word]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("names", nargs="+")
+    parser.add_argument("--jobs", type=int, default=1, help="runs at a time; each needs a core and 1.3 GB")
+    parser.add_argument("--again", action="store_true", help="replace the figures that the file has")
+    parser.add_argument("--logs", type=Path, help="an existing folder for Kafka's logs")
+    options = parser.parse_args()
+    kept = {} if options.again else json.loads(DATA.read_text())
+    names = [name for word in options.names for name in expand(word) if name not in kept]
+    with ThreadPoolExecutor(options.jobs) as pool:
+        return max(pool.map(lambda name: record(name, options), names), default=0)
 
 
 if __name__ == "__main__":

@@ -25,22 +25,23 @@ def fallacy(*words):
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
 
-def usual_errors(file):
+def usual_errors(file, sets):
     """librdkafka does not report its retries."""
     verbs = "gives up on" if re.search(r'"librdkafka"[^]]*"throughput"|"throughput"[^}]*"librdkafka"',
                                        file.read_text()) else "retries|gives up on"
     seen = Counter(error for seed in range(1, ERROR_SEEDS + 1) for error in set(re.findall(
-        rf"(?:{verbs}) records for \S+ (\w+)", fallacy("run", file, "--verbose", "--seed", seed))))
+        rf"(?:{verbs}) records for \S+ (\w+)", fallacy("run", file, "--verbose", "--seed", seed, *sets))))
     return sorted(error for error, count in seen.items() if 2 * count > ERROR_SEEDS)
 
 
 def rows(file, kafka):
     """Yield each row's name, whether it agrees, and both sides."""
-    errors = usual_errors(file)
+    sets = [word for change in kafka.get("situation", []) for word in ("--set", change)]
+    errors = usual_errors(file, sets)
     yield "errors", errors == kafka["errors"], f"Kafka {kafka['errors']}, model {errors}"
-    measures = [name for name in kafka if name != "errors"]
+    measures = [name for name in kafka if name not in ("errors", "situation")]
     flags = [word for name in measures for word in ("--measure", name.removesuffix("_s"))]
-    lab = json.loads(fallacy("lab", file, "--seeds", f"1..{SEEDS}", "--jobs", 1, "--json", *flags))
+    lab = json.loads(fallacy("lab", file, "--seeds", f"1..{SEEDS}", "--jobs", 1, "--json", *flags, *sets))
     for name, sample in zip(measures, lab["cells"][0]["measures"].values(), strict=True):
         if sample["median"] is None:
             yield name, "failover" in name, f"Kafka {kafka[name]}, model unmeasured"

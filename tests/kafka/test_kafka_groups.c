@@ -65,7 +65,7 @@ Test(kafka_groups, a_processor_that_is_killed_repeats_what_it_has_done_of_its_po
 {
     EXPECT_EXIT(0,
                 SLOW_PROCESSOR(THEN("44s", "kill", "processor") THEN("45s", "restart", "processor"))
-                    EXPECT "done_again=98..100" EXPECT "outputs_doubled=98..100");
+                    EXPECT "done_again=103..105" EXPECT "outputs_doubled=103..105");
 }
 
 Test(kafka_groups, a_processor_that_closes_commits_its_poll_and_leaves)
@@ -197,8 +197,8 @@ Test(kafka_groups, commit_sync_takes_a_round_trip_for_each_poll)
 
 Test(kafka_groups, a_commit_before_the_work_skips_records_instead_of_repeating_them)
 {
-    EXPECT_EXIT(0, COMMITS("sync", DIES) SLOW EXPECT "done_again=30..39" EXPECT "skipped=0");
-    EXPECT_EXIT(0, COMMITS("before", DIES) SLOW EXPECT "done_again=0" EXPECT "skipped=61..70");
+    EXPECT_EXIT(0, COMMITS("sync", DIES) SLOW EXPECT "done_again=40..49" EXPECT "skipped=0");
+    EXPECT_EXIT(0, COMMITS("before", DIES) SLOW EXPECT "done_again=0" EXPECT "skipped=51..60");
     EXPECT_EXIT(0,
                 COMMITS("before", THEN("30s", "isolate", "a") THEN("39s", "join", "b")) SLOW EXPECT
                 "done_again=0" EXPECT "processed=500",

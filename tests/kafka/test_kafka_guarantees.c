@@ -41,7 +41,8 @@ Test(kafka_guarantees, hazards_are_reported_with_their_reason, .timeout = 300)
          "without enable.idempotence"},
         {"bugs/M60_spurious_offset_zero.json" PRODUCER "enable.idempotence=false", "clients_agree",
          "without enable.idempotence"},
-        {"bugs/M47_retry_reorder.json" PRODUCER "max.in.flight.requests.per.connection=5",
+        {"bugs/M47_retry_reorder.json" PRODUCER "max.in.flight.requests.per.connection=5" PRODUCER
+         "throughput=100",
          "in_order", "several requests in flight"},
         {"bugs/M43_delayed_endtxn.json" BROKER "transaction.version=1", "committed_whole",
          "KAFKA-17754"},

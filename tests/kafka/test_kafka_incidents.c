@@ -46,13 +46,13 @@ Test(kafka_incidents, the_flush_settings_protect_internal_topics)
                                      "log.initial.task.delay.ms=0");
 }
 
-/* Without the flush of 3 s it would join in 1.1 s. */
+/* Without the flush of 3 s it would join in 0.1 s. */
 Test(kafka_incidents, a_coordinator_answers_after_its_flush)
 {
     EXPECT_EXIT(0, RUN CONSUMER
                 "group.id=g" BROKER "log.flush.interval.messages=1" BROKER
                 "group.initial.rebalance.delay.ms=0" PRODUCER
-                "throughput=0 --set nodes[3].start=absent --set expect.join_max=4s..5s" FAULTS(
+                "throughput=0 --set nodes[3].start=absent --set expect.join_max=3s..4s" FAULTS(
                     "{\"at\": \"9s\", \"disk\": {\"of\": \"broker\", \"sync\": \"3s\"}}, {\"at\": "
                     "\"10s\", \"join\": \"consumer\"}"));
 }

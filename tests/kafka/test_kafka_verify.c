@@ -21,7 +21,8 @@ static void begin(void)
     v = (struct verify){.plan = &scenario.plan};
     verify_run_init(&model, v.plan);
     verify_run_init(&real, v.plan);
-    cr_assert(verify_is_playable(&v, scenario.file) && verify_run_model(&v, 1, &model));
+    cr_assert(verify_is_playable(&v, scenario.file) && verify_run_model(&v, v.plan, 1, NULL) &&
+              verify_run_model(&v, v.plan, 1, &model));
     tally = verify_tally_new(&v, &real);
 }
 
@@ -144,4 +145,28 @@ Test(kafka_verify, one_figure_or_error_that_differs_fails_the_command, .init = b
     verify_note_error(&model, "NETWORK_EXCEPTION");
     real.figures[PRODUCERS][VERIFY_ACKED_LOST] = 0;
     cr_expect_eq(verify_report(&v, &scenario, &models, &reals, true), EXIT_UNMET);
+}
+
+Test(kafka_verify, the_situation_has_the_last_phases_before_the_first_fault, .init = begin,
+     .fini = end)
+{
+    EVENT(1, BROKER1, "phase heartbeat");
+    EVENT(2, PRODUCER, "phase send 1234");
+    EVENT(3, PRODUCER, "phase transaction");
+    EVENT(5, PRODUCER, "phase transaction");
+    EVENT(9, PRODUCER, "phase transaction");
+    verify_tally_finish(tally);
+    verify_situation(&v, &real);
+    const struct option_list *sets = &real.situation;
+    cr_assert_eq(sets->count, 7);
+    cr_expect(strstr(sets->items[5], "nodes[1].config.phases=heartbeat 1000 0"), "%s",
+              sets->items[5]);
+    cr_expect_str_eq(sets->items[6], "nodes[2].config.phases=send 1234, transaction 5000");
+    struct scenario placed;
+    cr_expect_eq(scenario_load(&placed, scenario.file, sets->items, sets->count), SIM_OK);
+    scenario_release(&placed);
+    for (size_t i = 0; i < sets->count; i++) {
+        free((void *)sets->items[i]);
+    }
+    free((void *)sets->items);
 }

@@ -3,6 +3,7 @@
 #include "sim/load.h"
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/checks/clients.h"
+#include "nodes/kafka/common/phases.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,7 +15,7 @@
 #define TIME_BITS 54
 #define TIME_MASK ((UINT64_C(1) << TIME_BITS) - 1)
 
-enum timer { TIMER_TICK, TIMER_PUBLISH, TIMER_TRANSACTION, TIMER_RESTART, TIMERS };
+enum timer { TIMER_TICK, TIMER_PUBLISH, TIMER_TRANSACTION, TIMER_RESTART, TIMER_START, TIMERS };
 
 struct load {
     struct kafka_producer producer;
@@ -28,6 +29,8 @@ struct load {
     uint64_t most;
     uint64_t paced_ns;
     uint64_t paced_due;
+    uint64_t send_ms;        /* As `phases` gives it, */
+    uint64_t transaction_ns; /* and the end of the transaction that it names; 0: none. */
     uint64_t acked;
     uint64_t failed;
     bool transaction_due;
@@ -70,6 +73,7 @@ static const struct sim_setting settings[] = {
                  .type = SIM_SETTING_COUNT,
                  .maximum = 100,
                  .summary = "this percentage of the records has the key 1"},
+    KAFKA_TEXT("phases", KAFKA_PHASES_SUMMARY),
 };
 
 enum fact { FACT_ACKED, FACT_FAILED, FACTS };
@@ -133,16 +137,22 @@ static void tick(struct load *load, struct sim_env *env, bool first)
         interval_ns = interval_ns > TICK_NS ? interval_ns : TICK_NS;
         /* Each seed gives the ticks another phase. */
         sim_timer_set(env, load->timers + TIMER_TICK,
-                      first ? interval_ns / 2 + kafka_phase(env, interval_ns) : interval_ns);
+                      first && !load->send_ms ? interval_ns / 2 + kafka_phase(env, interval_ns)
+                                              : interval_ns);
     }
 }
 
-static uint64_t draw_key(struct sim_env *env)
+/* With `phases`, the keys are those that Load.java of `kafka verify` sends. */
+static uint64_t draw_key(const struct load *load, struct sim_env *env)
 {
     const uint64_t hot = (uint64_t)sim_setting(env, HOT_KEY);
     const uint64_t keys = (uint64_t)sim_setting(env, KEYS);
     if (hot > 0 && sim_random_between(env, 1, 100) <= hot) {
         return 1;
+    }
+    if (keys && load->send_ms) {
+        const uint64_t mixed = ((load->send_ms << 20) + load->sent) * UINT64_C(0x9e3779b97f4a7c15);
+        return 1 + (mixed >> 33) % keys;
     }
     return keys ? sim_random_between(env, 1, keys) : KAFKA_NO_KEY;
 }
@@ -152,7 +162,7 @@ static void send_due(struct load *load, struct sim_env *env)
 {
     for (; load->sent < load->begun; load->sent++) {
         const uint64_t now_ns = sim_monotonic_ns(env);
-        load->key = load->key ? load->key : draw_key(env);
+        load->key = load->key ? load->key : draw_key(load, env);
         load->stamp_ns = now_ns > load->stamp_ns ? now_ns : load->stamp_ns + 1;
         const uint64_t value = (uint64_t)sim_self(env) << TIME_BITS | (load->stamp_ns & TIME_MASK);
         if (!kafka_producer_send(&load->producer, env, (uint32_t)load->sent, load->key, value,
@@ -161,6 +171,16 @@ static void send_due(struct load *load, struct sim_env *env)
         }
         load->key = 0;
     }
+}
+
+/* The last one before the end that `phases` gives is stretched or shortened to meet it. */
+static uint64_t transaction_length_ns(const struct load *load, const struct sim_env *env)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    const uint64_t usual_ns = kafka_ms(env, DURATION);
+    return now_ns < load->transaction_ns && load->transaction_ns - now_ns < usual_ns + usual_ns / 2
+               ? load->transaction_ns - now_ns
+               : usual_ns;
 }
 
 static void run_transactions(struct load *load, struct sim_env *env)
@@ -174,7 +194,7 @@ static void run_transactions(struct load *load, struct sim_env *env)
     if (p->phase == KAFKA_PRODUCER_READY && load->sent < load->begun) {
         kafka_producer_begin(p, env);
         load->transaction_due = false;
-        sim_timer_set(env, load->timers + TIMER_TRANSACTION, kafka_ms(env, DURATION));
+        sim_timer_set(env, load->timers + TIMER_TRANSACTION, transaction_length_ns(load, env));
     }
     if (p->phase == KAFKA_PRODUCER_FAILED && !load->fatal) {
         load->fatal = true;
@@ -212,6 +232,9 @@ static void timer_fired(struct load *load, struct sim_env *env, uint32_t timer)
 {
     if (timer == TIMER_TICK) {
         tick(load, env, false);
+    } else if (timer == TIMER_START) {
+        take_pace(load, env);
+        tick(load, env, true);
     } else if (timer == TIMER_TRANSACTION) {
         load->transaction_due = true;
     } else if (timer == TIMER_RESTART) {
@@ -224,6 +247,19 @@ static void timer_fired(struct load *load, struct sim_env *env, uint32_t timer)
     }
 }
 
+static void start(struct load *load, struct sim_env *env)
+{
+    const uint64_t send_ns = kafka_given_ns(env, KAFKA_TASK_SEND);
+    const uint64_t begin_ns = kafka_given_ns(env, KAFKA_TASK_TRANSACTION);
+    load->send_ms = send_ns / SIM_MS;
+    load->transaction_ns = begin_ns ? begin_ns + kafka_ms(env, DURATION) : 0;
+    if (send_ns > sim_monotonic_ns(env)) {
+        sim_timer_set(env, load->timers + TIMER_START, send_ns - sim_monotonic_ns(env));
+    } else {
+        timer_fired(load, env, TIMER_START);
+    }
+}
+
 static void load_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct load *load = state;
@@ -233,10 +269,9 @@ static void load_event(void *state, struct sim_env *env, const struct sim_event 
         kafka_producer_boot(&load->producer, env, PRODUCER, TOPIC);
         load->producer.bugs = kafka_bugs(env, KAFKA_PRODUCER_BUGS);
         timer_fired(load, env, TIMER_PUBLISH);
-    }
-    if (event->kind == SIM_EVENT_BOOT || event->kind == SIM_EVENT_CONFIGURE) {
-        take_pace(load, env);
-        tick(load, env, true);
+        start(load, env);
+    } else if (event->kind == SIM_EVENT_CONFIGURE) {
+        timer_fired(load, env, TIMER_START);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer - load->timers < TIMERS) {
         timer_fired(load, env, event->timer - load->timers);
     } else {

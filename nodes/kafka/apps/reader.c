@@ -2,6 +2,7 @@
  * enable.auto.commit it commits each poll, as `manual_commit` says. */
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/checks/clients.h"
+#include "nodes/kafka/common/phases.h"
 
 #define PUBLISH_NS SIM_S /* Facts change at most this often. */
 
@@ -17,6 +18,7 @@ struct reader {
     uint64_t read;
     uint64_t published_ns;
     struct task *first, *last;
+    bool started;  /* Else it waits for the time that `phases` gives. */
     bool works;    /* On the first task, until the timer fires. */
     bool commits;  /* It is in commitSync(), at most until the timer fires. */
     bool restarts; /* When the timer fires. */
@@ -78,6 +80,7 @@ static const struct sim_setting settings[] = {
     [POISON] = KAFKA_NUMBER(
         "poison.offset", -1, -1,
         "the record at this offset of a partition makes the application fail each time; -1: none"),
+    KAFKA_TEXT("phases", KAFKA_PHASES_SUMMARY),
 };
 
 /* ---- The application ----------------------------------------------------------------------- */
@@ -239,13 +242,31 @@ static void reset_offsets(struct reader *reader, struct sim_env *env)
     kafka_consumer_restart(&reader->consumer, env);
 }
 
+/* False if it is too early. */
+static bool start(struct reader *reader, struct sim_env *env, const struct sim_event *event)
+{
+    const uint64_t start_ns = kafka_given_ns(env, KAFKA_TASK_START);
+    reader->timer = event->kind == SIM_EVENT_BOOT ? sim_timers(env, 1) : reader->timer;
+    if (start_ns > sim_monotonic_ns(env)) {
+        sim_timer_set(env, reader->timer, start_ns - sim_monotonic_ns(env));
+        return false;
+    }
+    reader->started = true;
+    kafka_consumer_boot(&reader->consumer, env, CONSUMER, TOPIC);
+    reader->consumer.bugs = kafka_bugs(env, KAFKA_CONSUMER_BUGS);
+    if (kafka_has_phases(env)) {
+        kafka_consumer_keep_step(&reader->consumer, env);
+    }
+    return true;
+}
+
 static void reader_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct reader *reader = state;
-    if (event->kind == SIM_EVENT_BOOT) {
-        reader->timer = sim_timers(env, 1);
-        kafka_consumer_boot(&reader->consumer, env, CONSUMER, TOPIC);
-        reader->consumer.bugs = kafka_bugs(env, KAFKA_CONSUMER_BUGS);
+    if (!reader->started) {
+        if (!start(reader, env, event)) {
+            return;
+        }
     } else if (event->kind == SIM_EVENT_COMMAND && event->command == COMMAND_RESET) {
         reset_offsets(reader, env);
     } else if (event->kind == SIM_EVENT_COMMAND) {

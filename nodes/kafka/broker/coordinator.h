@@ -46,6 +46,7 @@ void kafka_find_coordinator(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event);
 void kafka_coordinate(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_marked(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+void kafka_markers_closed(struct kafka_broker *b, uint32_t node);
 void kafka_verified(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 
 /* Handler of Produce and TxnOffsetCommit: passes them on once their transaction is verified. */

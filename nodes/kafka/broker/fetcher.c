@@ -7,6 +7,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/log/fetch.h"
 #include "nodes/kafka/metadata/topics.h"
+#include "sim/process.h"
 
 static void tell_truncated(struct kafka_broker *b, struct sim_env *env,
                            const struct kafka_replica *r, const struct kafka_log *before)
@@ -66,8 +67,10 @@ static bool follows(const struct kafka_slot *slot, uint32_t leader)
 
 void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
 {
+    kafka_set had = 0;
     b->refetches = false;
     for (uint32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
+        had |= b->fetchers[i].count > 0 ? kafka_bit((int32_t)i) : 0;
         b->fetchers[i].count = 0;
     }
     for (uint32_t i = 0; i < b->slot_capacity; i++) {
@@ -77,6 +80,13 @@ void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
             if (node_grow(env, &f->slots, &f->capacity, f->count, sizeof *f->slots)) {
                 f->slots[f->count++] = slot;
             }
+        }
+    }
+    /* A fetcher without partitions ends (shutdownIdleFetcherThreads), and a new one connects. */
+    for (uint32_t i = 0; i < sim_group_size(env); i++) {
+        if (b->fetchers[i].count > 0 && !(had & kafka_bit((int32_t)i))) {
+            b->fetchers[i].waiting = false;
+            sim_reconnect(env, b->first_node + i);
         }
     }
     kafka_resume_fetchers(b, env);

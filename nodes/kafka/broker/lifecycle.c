@@ -1,5 +1,6 @@
 /* A broker registers with the active controller, sends heartbeats, and shuts down cleanly. */
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/metadata/elect.h"
 
@@ -130,9 +131,10 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
     } else {
         b->listens = b->listens || !fenced;
         beat_after(b, env,
-                   fenced                     ? HASTE_NS
-                   : b->state == KAFKA_FENCED ? kafka_phase(env, interval_ns)
-                                              : interval_ns);
+                   fenced ? HASTE_NS
+                   : b->state == KAFKA_FENCED
+                       ? kafka_phase_of(env, KAFKA_TASK_HEARTBEAT, interval_ns)
+                       : interval_ns);
         b->state = fenced ? KAFKA_FENCED : KAFKA_RUNNING;
     }
 }

@@ -1,4 +1,5 @@
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/log/checkpoint.h"
 #include "sim/process.h"
 
@@ -182,16 +183,17 @@ void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
     b->previous_epoch =
         marked && has_watermarks && are_logs_intact(env) ? kafka_take64(&marker) : -1;
     sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK,
-                  kafka_phase(env, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
+                  kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
     /* In a broker that begins with the run, the scheduler is past its first delay. */
     const bool scheduled =
         sim_run_begins(env) && sim_setting(env, KAFKA_SET_FLUSH_SCHEDULER) < KAFKA_UNLIMITED;
     sim_timer_set(env, b->timers + KAFKA_TIMER_FLUSHER,
-                  scheduled ? kafka_phase(env, kafka_ms(env, KAFKA_SET_FLUSH_SCHEDULER))
-                            : kafka_ms(env, KAFKA_SET_TASK_DELAY));
+                  scheduled
+                      ? kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_SET_FLUSH_SCHEDULER))
+                      : kafka_ms(env, KAFKA_SET_TASK_DELAY));
     sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
     sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
-                  kafka_phase(env, kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL)));
+                  kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL)));
 }
 
 /* Kafka flushes a segment when it begins the next, so only the last one needs a check. */

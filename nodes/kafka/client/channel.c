@@ -2,6 +2,9 @@
 #include "nodes/kafka/metadata/image.h"
 
 #define SOON_NS (20 * SIM_MS) /* The previous transaction is only waiting for its markers. */
+#define QUERY_NS                                                                                   \
+    SIM_S /* While it connects to a coordinator, librdkafka looks again this often.                \
+           */
 
 void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env,
                         struct kafka_connections *connections, const char *name,
@@ -111,6 +114,9 @@ static bool is_final(struct kafka_channel *c, struct sim_env *env, int error, st
         if (place < n->count) {
             c->coordinator = n->load_max == 0 ? n->count + place : place;
         }
+        if (n->librdkafka) {
+            sim_timer_set(env, c->timer, QUERY_NS);
+        }
     }
     return true;
 }
@@ -135,6 +141,9 @@ enum kafka_channel_news kafka_channel_event(struct kafka_channel *c, struct sim_
         if (asks) {
             kafka_disconnect(c->connections, env, c->asked);
             (void)kafka_channel_lost(c, env, c->asked);
+        } else if (c->state == KAFKA_CHANNEL_IDLE && c->coordinator != SIM_NOBODY &&
+                   c->connections->links[c->coordinator].state == KAFKA_LINK_CONNECTING) {
+            c->coordinator = SIM_NOBODY;
         } else {
             c->state = KAFKA_CHANNEL_IDLE;
         }

@@ -84,6 +84,7 @@ static void shake_hands(struct kafka_connections *n, struct sim_env *env, uint32
 bool kafka_connect(struct kafka_connections *n, struct sim_env *env, uint32_t link)
 {
     struct kafka_link *l = &n->links[link];
+    l->bootstraps = false;
     if (l->state == KAFKA_LINK_DOWN && l->due_ns <= sim_monotonic_ns(env)) {
         const uint64_t first_ns = own_ms(n, env, KAFKA_CONNECTION_SETUP);
         const uint64_t most_ns = own_ms(n, env, KAFKA_CONNECTION_SETUP_MAX);
@@ -93,10 +94,17 @@ bool kafka_connect(struct kafka_connections *n, struct sim_env *env, uint32_t li
         l->due_ns = l->tried_ns +
                     (n->librdkafka ? first_ns : jittered_ns(env, first_ns, most_ns, l->attempts));
         l->attempts++;
+        sim_reconnect(env, kafka_link_node(n, env, link));
         shake_hands(n, env, link);
         set_timer(n, env);
     }
     return l->state == KAFKA_LINK_READY;
+}
+
+/* The connection to a bootstrap server belongs to no broker, so it loses against any that does. */
+static uint32_t cost_of(const struct kafka_link *l)
+{
+    return l->bootstraps ? UINT32_MAX : l->load;
 }
 
 /* While a connection is being opened, the Java client opens no other for such a request. */
@@ -110,7 +118,7 @@ uint32_t kafka_connect_any(struct kafka_connections *n, struct sim_env *env)
         const uint32_t i = (first + k) % n->count;
         const struct kafka_link *l = &n->links[i];
         if (l->state == KAFKA_LINK_READY && (n->load_max == 0 || l->load < n->load_max)) {
-            ready = ready == SIM_NOBODY || l->load < n->links[ready].load ? i : ready;
+            ready = ready == SIM_NOBODY || cost_of(l) < cost_of(&n->links[ready]) ? i : ready;
         } else if (l->state == KAFKA_LINK_DOWN && l->due_ns <= sim_monotonic_ns(env)) {
             oldest = oldest == SIM_NOBODY || l->tried_ns < n->links[oldest].tried_ns ? i : oldest;
         }
@@ -118,6 +126,7 @@ uint32_t kafka_connect_any(struct kafka_connections *n, struct sim_env *env)
     }
     if (ready == SIM_NOBODY && oldest != SIM_NOBODY && !waits) {
         (void)kafka_connect(n, env, oldest);
+        n->links[oldest].bootstraps = !n->was_ready;
     }
     return ready;
 }
@@ -133,6 +142,7 @@ static bool take_handshake(struct kafka_connections *n, struct sim_env *env,
         return false;
     }
     l->state = KAFKA_LINK_READY;
+    n->was_ready = true;
     l->failures = l->attempts = 0;
     set_timer(n, env);
     return true;
@@ -165,7 +175,6 @@ static void end(struct kafka_connections *n, struct sim_env *env, uint32_t link,
 
 void kafka_disconnect(struct kafka_connections *n, struct sim_env *env, uint32_t link)
 {
-    sim_reconnect(env, kafka_link_node(n, env, link));
     end(n, env, link,
         n->librdkafka                                        ? KAFKA_RD_TIMED_OUT
         : kafka_has_rule(n->rules, KAFKA_RULE_TIMEOUT_ERROR) ? KAFKA_REQUEST_TIMED_OUT

@@ -44,6 +44,7 @@ struct kafka_link {
     uint32_t failures; /* Since it was last ready, */
     uint32_t attempts; /* and the attempts to connect among them. */
     int32_t serial;
+    bool bootstraps;    /* It is the first, and has had no other use. */
     uint64_t tried_ns;  /* When it last began to connect, or ended; 0: never. */
     uint64_t due_ns;    /* The end of its backoff, or of its attempt to connect. */
     uint64_t repeat_ns; /* When it repeats the handshake. */
@@ -59,6 +60,7 @@ struct kafka_connections {
     int32_t serial;
     bool librdkafka;
     bool any_lost;
+    bool was_ready; /* Any of them. */
     uint64_t rules; /* enum kafka_rule */
     struct kafka_link *links;
 };

@@ -120,6 +120,7 @@ struct kafka_member { /* The consumer's side of its group. */
     uint64_t commit_ns;   /* When the next automatic commit is due. */
     bool commits_once;    /* The application's last commit is not retried. */
     uint64_t phase_ns;    /* The first heartbeat in a new group comes this much early. */
+    bool in_step;         /* kafka_consumer_keep_step() */
     bool commit_failed;   /* Since the last kafka_consumer_commit(). */
     uint32_t assignments; /* How many it has applied. */
 };
@@ -148,6 +149,9 @@ struct kafka_consumer {
 /* `first_setting`: as given to KAFKA_CONSUMER_SETTINGS. `topic`: a KAFKA_TOPIC_SETTING. */
 void kafka_consumer_boot(struct kafka_consumer *c, struct sim_env *env, uint32_t first_setting,
                          uint32_t topic);
+/* After the boot: its timers run from now instead of with random phases, and its member id sorts by
+ * its place, as that of a consumer whose client.id is its name. */
+void kafka_consumer_keep_step(struct kafka_consumer *c, struct sim_env *env);
 /* Handle an event; false if another part of the node needs it. */
 bool kafka_consumer_event(struct kafka_consumer *c, struct sim_env *env,
                           const struct sim_event *event);

@@ -101,6 +101,7 @@ void kafka_member_join(struct kafka_consumer *c, struct sim_env *env)
     subscribe(c, env);
     if (m->id == 0) {
         m->id = (int64_t)sim_random_between(env, 1, INT64_MAX);
+        m->id = m->in_step ? (int64_t)(sim_self(env) + 1) << 48 | m->id >> 16 : m->id;
         m->generation = -1;
     }
     if (m->reconciles) {
@@ -122,10 +123,6 @@ void kafka_member_heartbeat(struct kafka_consumer *c, struct sim_env *env)
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     kafka_put64(&out, (int64_t)m->subscription.instance);
     kafka_channel_send(&m->channel, env, KAFKA_HEARTBEAT, m->id, m->generation, &out, 0);
-    /* A coordinator that is silent for a whole session counts as dead. */
-    if (m->subscription.session_ms * SIM_MS < kafka_timeout_ns(&c->routes.connections, env)) {
-        sim_timer_set(env, m->channel.timer, m->subscription.session_ms * SIM_MS - m->heartbeat_ns);
-    }
 }
 
 /* It is sent once, and its answer is ignored. A static member keeps its place (KIP-345). */

@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-enum timer { TIMER_HEARTBEAT, TIMER_POLL, TIMER_COMMIT, TIMERS };
+enum timer { TIMER_HEARTBEAT, TIMER_POLL, TIMER_COMMIT, TIMER_SESSION, TIMERS };
 
 static const struct kafka_partitions none = {{0}};
 
@@ -90,7 +90,11 @@ static void apply_target(struct kafka_consumer *c, struct sim_env *env)
     m->subscription.owned = m->target;
     m->subscription.generation = m->generation;
     m->has_target = false;
-    m->assignments++;
+    /* Automatic commits start anew (onJoinComplete). The first ones keep their random phase. */
+    if (m->assignments++ > 0 || m->in_step) {
+        m->commit_ns =
+            sim_monotonic_ns(env) + kafka_ms(env, c->settings + KAFKA_CONSUMER_COMMIT_INTERVAL);
+    }
     set_joined(c, env, true);
 }
 
@@ -130,10 +134,21 @@ static struct needs review_positions(struct kafka_consumer *c, struct sim_env *e
     return needs;
 }
 
+/* In librdkafka a heartbeat times out after a session, also one that waits behind a commit. */
+static void limit_wait(const struct kafka_consumer *c, struct sim_env *env)
+{
+    const struct kafka_member *m = &c->group;
+    if (c->routes.connections.librdkafka && !m->reconciles && m->state == KAFKA_MEMBER &&
+        m->channel.state == KAFKA_CHANNEL_ASKS && m->channel.message != KAFKA_FIND_COORDINATOR) {
+        sim_timer_set(env, m->channel.timer, m->subscription.session_ms * SIM_MS);
+    }
+}
+
 static void send_heartbeat(struct kafka_consumer *c, struct sim_env *env)
 {
     c->group.heartbeat_due = false;
     kafka_member_heartbeat(c, env);
+    limit_wait(c, env);
 }
 
 void kafka_member_advance(struct kafka_consumer *c, struct sim_env *env)
@@ -217,6 +232,31 @@ void kafka_consumer_restart(struct kafka_consumer *c, struct sim_env *env)
 
 /* ---- Events -------------------------------------------------------------------------------- */
 
+static void renew_session(const struct kafka_member *m, struct sim_env *env)
+{
+    if (!m->reconciles) {
+        sim_timer_set(env, m->timers + TIMER_SESSION, m->subscription.session_ms * SIM_MS);
+    }
+}
+
+/* No heartbeat was answered for a whole session. The Java client looks for another coordinator
+ * (AbstractCoordinator.HeartbeatThread); librdkafka gives up its partitions
+ * (rd_kafka_cgrp_session_timeout_check). */
+static void end_session(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    if (m->state != KAFKA_MEMBER) {
+        return;
+    }
+    if (c->routes.connections.librdkafka) {
+        sim_log(env, "loses its partitions: no answer for session.timeout.ms");
+        lose_all(c, env);
+        m->id = 0;
+    } else if (m->channel.coordinator != SIM_NOBODY) {
+        kafka_disconnect(&c->routes.connections, env, m->channel.coordinator);
+    }
+}
+
 static void take_error(struct kafka_consumer *c, struct sim_env *env, int error)
 {
     struct kafka_member *m = &c->group;
@@ -259,7 +299,8 @@ static void take_answer(struct kafka_consumer *c, struct sim_env *env, int error
     }
     if (message != KAFKA_OFFSET_COMMIT && message != KAFKA_OFFSET_FETCH) {
         sim_timer_set(env, m->timers + TIMER_HEARTBEAT,
-                      m->heartbeat_ns - m->phase_ns % m->heartbeat_ns);
+                      m->heartbeat_ns - (m->in_step ? 0 : m->phase_ns % m->heartbeat_ns));
+        renew_session(m, env);
         m->phase_ns = message == KAFKA_JOIN_GROUP ? m->phase_ns : 0;
     }
 }
@@ -289,6 +330,14 @@ static void commit_by_timer(struct kafka_consumer *c, struct sim_env *env)
     }
 }
 
+void kafka_consumer_keep_step(struct kafka_consumer *c, struct sim_env *env)
+{
+    c->group.in_step = true;
+    if (c->group.channel.key && commits_by_timer(c, env)) {
+        commit_by_timer(c, env);
+    }
+}
+
 bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
                         const struct sim_event *event)
 {
@@ -302,12 +351,18 @@ bool kafka_member_event(struct kafka_consumer *c, struct sim_env *env,
         take_answer(c, env, error, &answer);
     } else if (news == KAFKA_CHANNEL_FAILED || news == KAFKA_CHANNEL_TIMED_OUT) {
         take_failure(c);
+    } else if (news == KAFKA_CHANNEL_HANDLED && event->kind == SIM_EVENT_MESSAGE &&
+               !c->routes.connections.librdkafka) {
+        renew_session(m, env); /* It has found a coordinator. */
     } else if (news == KAFKA_CHANNEL_HANDLED) {
         /* The next request may follow. */
     } else if (timer == TIMER_COMMIT) {
         commit_by_timer(c, env);
     } else if (timer == TIMER_HEARTBEAT) {
         m->heartbeat_due = true;
+        limit_wait(c, env);
+    } else if (timer == TIMER_SESSION) {
+        end_session(c, env);
     } else if (timer != TIMER_POLL) {
         return false;
     } else if (!c->waits && m->state != KAFKA_CLOSED) {

@@ -1,4 +1,5 @@
 #include "nodes/kafka/common/server.h"
+#include "nodes/kafka/common/phases.h"
 
 #include "nodes/kafka/common/wire.h"
 

@@ -50,8 +50,7 @@ static inline uint64_t kafka_ms(const struct sim_env *env, uint32_t setting)
     return (uint64_t)sim_setting(env, setting) * SIM_MS;
 }
 
-/* The delay until a periodic task first runs. It is random, as in a cluster that has been running
- * for an unknown time, so that the same fault meets another phase in each seed. */
+/* The delay until a periodic task first runs; see phases.h. */
 static inline uint64_t kafka_phase(struct sim_env *env, uint64_t period_ns)
 {
     return sim_random_between(env, 0, period_ns);

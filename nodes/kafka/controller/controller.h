@@ -63,6 +63,7 @@ struct kafka_controller {
     struct kafka_migration *migration; /* NULL without zookeeper.connect. */
     kafka_set were_active;             /* Brokers that it has seen unfenced. */
     kafka_set placeable;               /* Fenced brokers that the topics being created may use. */
+    uint64_t topics_ns;                /* It creates no topics before. */
     uint32_t wanted_topics;            /* Bit set of enum kafka_own_topic: requested by a broker. */
     uint32_t timers;                   /* The first of its own. */
     uint64_t contact_ns[KAFKA_BROKERS_MAX]; /* Last heartbeats; 0: none. */
@@ -121,6 +122,8 @@ void kafka_operator_asks(struct kafka_controller *c, struct sim_env *env,
 /* A broker needs an internal topic. */
 void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event);
+/* Once no more brokers are registering. */
+void kafka_create_topics_soon(struct kafka_controller *c, struct sim_env *env);
 void kafka_create_topics(struct kafka_controller *c, struct sim_env *env);
 /* An operator has changed settings of the cluster that topics inherit. */
 void kafka_configure_topics(struct kafka_controller *c, struct sim_env *env);

@@ -167,8 +167,7 @@ static void unfence(struct kafka_controller *c, struct sim_env *env, uint32_t br
     info.fenced = false;
     write_broker(c, env, broker, &info, false);
     kafka_broker_back(c, env);
-    /* Create topics once no more brokers are registering. */
-    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+    kafka_create_topics_soon(c, env);
 }
 
 static bool do_all_know(const struct kafka_controller *c, int64_t offset)

@@ -282,8 +282,16 @@ void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
     const uint32_t which = (uint32_t)kafka_take32(&in);
     if (which < KAFKA_OWN_TOPICS && !(c->wanted_topics >> which & 1)) {
         c->wanted_topics |= 1u << which;
-        sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+        if (sim_monotonic_ns(env) >= c->topics_ns) {
+            kafka_create_topics(c, env);
+        }
     }
+}
+
+void kafka_create_topics_soon(struct kafka_controller *c, struct sim_env *env)
+{
+    c->topics_ns = sim_monotonic_ns(env) + SIM_S;
+    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
 }
 
 void kafka_create_topics(struct kafka_controller *c, struct sim_env *env)

@@ -100,6 +100,9 @@ int kafka_offsets_commit(const struct kafka_context *x, struct kafka_group *g,
     if (error) {
         return error;
     }
+    if (!in_transaction && !g->reconciles) { /* It counts as a heartbeat (OffsetMetadataManager). */
+        kafka_group_member(g, call->keyed.id)->heard_ns = sim_monotonic_ns(x->env);
+    }
     struct kafka_out record = new_record(x, g, node_left(&call->in));
     kafka_put_bytes(&record, call->in.at, node_left(&call->in));
     if (!kafka_journal_append(x, &record, in_transaction ? &producer : NULL)) {

@@ -1,4 +1,5 @@
 #include "nodes/kafka/coordinator/transactions.h"
+#include "sim/process.h"
 
 #define RETRY_NS (100 * SIM_MS)
 #define MARKER_TIMEOUT_MS 30000 /* The broker's request.timeout.ms. */
@@ -72,6 +73,8 @@ static bool change(const struct kafka_context *x, struct kafka_txn *t,
 
 /* ---- Markers and time-outs ----------------------------------------------------------------- */
 
+/* A marker goes to a new leader only after an answer, a time-out or the end of the connection
+ * (TransactionMarkerRequestCompletionHandler). */
 static void send_marker(const struct kafka_context *x, const struct kafka_txn *t,
                         struct kafka_txn_partition *part)
 {
@@ -79,9 +82,11 @@ static void send_marker(const struct kafka_context *x, const struct kafka_txn *t
     const uint64_t now_ns = sim_monotonic_ns(x->env);
     const struct kafka_partition_info *info =
         part->partition < image->partition_count ? &image->partitions[part->partition] : NULL;
-    if (!info || info->leader < 0 ||
-        (info->leader_epoch == part->leader_epoch && now_ns < part->resend_ns)) {
+    if (!info || info->leader < 0 || now_ns < part->resend_ns) {
         return;
+    }
+    if (part->asked) {
+        sim_reconnect(x->env, sim_group_member(x->env, (uint32_t)part->asked - 1));
     }
     uint8_t value[8];
     const struct kafka_batch marker = {.count = 1,
@@ -99,7 +104,7 @@ static void send_marker(const struct kafka_context *x, const struct kafka_txn *t
     kafka_put32(&out, 0);
     kafka_put32(&out, (int32_t)part->partition);
     kafka_batch_write(&out, &marker);
-    part->leader_epoch = info->leader_epoch;
+    part->asked = info->leader + 1;
     part->resend_ns = now_ns + MARKER_TIMEOUT_MS * SIM_MS;
     kafka_coordinator_send(x->b, x->env, sim_group_member(x->env, (uint32_t)info->leader),
                            KAFKA_WRITE_TXN_MARKERS, &out);
@@ -175,10 +180,26 @@ void kafka_marked(struct kafka_broker *b, struct sim_env *env, const struct sim_
                 t->number == number ? kafka_txn_part(t, partition) : NULL;
             if (part && !part->marked) {
                 part->marked = !error;
+                part->asked = 0;
                 part->resend_ns = sim_monotonic_ns(env) + RETRY_NS;
                 t->abandoned = t->abandoned || error == KAFKA_INVALID_PRODUCER_EPOCH ||
                                error == KAFKA_TRANSACTION_COORDINATOR_FENCED;
                 advance(&x, t);
+            }
+        }
+    }
+}
+
+void kafka_markers_closed(struct kafka_broker *b, uint32_t node)
+{
+    for (uint32_t j = 0; j < b->coordinator.journal_count; j++) {
+        const struct kafka_journal *journal = &b->coordinator.journals[j];
+        for (uint32_t i = 0; i < journal->txn_count; i++) {
+            const struct kafka_txn *t = &journal->txns[i];
+            for (uint32_t k = 0; k < t->count; k++) {
+                if (b->first_node + (uint32_t)t->parts[k].asked == node + 1) {
+                    t->parts[k].resend_ns = 0; /* complete() has set the timer. */
+                }
             }
         }
     }

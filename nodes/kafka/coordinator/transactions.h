@@ -11,7 +11,7 @@
 struct kafka_txn_partition {
     uint32_t partition;
     bool marked;
-    int32_t leader_epoch; /* To which the marker was sent. */
+    int32_t asked; /* The broker that has not answered its marker yet, plus 1; 0: none. */
     uint64_t resend_ns;
 };
 

@@ -5,11 +5,11 @@
  *
  * The request is held meanwhile, and so are later ones of its producer, to keep their order. */
 #include "nodes/kafka/coordinator/journal.h"
+#include "sim/process.h"
 
 #define BACKOFF_NS (20 * SIM_MS) /* add.partitions.to.txn.retry.backoff.ms */
 #define ATTEMPTS 5               /* Within add.partitions.to.txn.retry.backoff.max.ms. */
 #define ANSWER_NS (30 * SIM_S)
-#define CHECK_NS (500 * SIM_MS) /* Between looks at whether the coordinator has changed. */
 
 struct kafka_held {
     uint32_t node;
@@ -137,6 +137,7 @@ static bool ask(struct kafka_broker *b, struct sim_env *env, struct kafka_held *
     }
     kafka_coordinator_send(b, env, sim_group_member(env, (uint32_t)held->coordinator),
                            KAFKA_ADD_PARTITIONS_TO_TXN, &out);
+    (void)kafka_coordinator_due(b, env, held->due_ns);
     return true;
 }
 
@@ -149,9 +150,12 @@ static bool waits(struct kafka_broker *b, struct sim_env *env, struct kafka_held
         }
     }
     const bool due = kafka_coordinator_due(b, env, held->due_ns);
-    if (held->producer.number) {
+    if (held->producer.number) { /* Even if there is a new coordinator by now. */
         *error = KAFKA_COORDINATOR_NOT_AVAILABLE;
-        return !due && held->coordinator == coordinator_of(b, held);
+        if (due) {
+            sim_reconnect(env, b->first_node + (uint32_t)held->coordinator);
+        }
+        return !due;
     }
     return !due || ask(b, env, held, error);
 }
@@ -161,7 +165,6 @@ void kafka_verification_tick(struct kafka_broker *b, struct sim_env *env)
     for (uint32_t i = 0; i < b->coordinator.held_count;) {
         int error = KAFKA_NONE;
         if (waits(b, env, &b->coordinator.held[i], &error)) {
-            (void)kafka_coordinator_due(b, env, sim_monotonic_ns(env) + CHECK_NS);
             i++;
         } else {
             release(b, env, i, error);

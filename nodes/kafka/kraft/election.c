@@ -6,6 +6,7 @@
  *     EndQuorumEpoch    epoch 4 | leader 4 | the receiver's rank among the successors 4
  */
 #include "nodes/kafka/kraft/quorum_internal.h"
+#include "sim/process.h"
 
 #define BACKOFF_MAX_NS SIM_S /* controller.quorum.election.backoff.max.ms */
 
@@ -56,6 +57,7 @@ static void ask_for_votes(struct kafka_quorum *q, struct sim_env *env)
             kafka_put64(&out, last.offset);
             kafka_put32(&out, q->role == KAFKA_PROSPECTIVE);
             kafka_put32(&out, (int32_t)q->voters.directories[i]);
+            sim_reconnect(env, sim_group_member(env, i));
             kafka_send(env, sim_group_member(env, i), KAFKA_VOTE, &out);
         }
     }
@@ -160,6 +162,7 @@ static void send_epoch(const struct kafka_quorum *q, struct sim_env *env, uint32
     if (message == KAFKA_END_QUORUM_EPOCH) {
         kafka_put32(&out, rank);
     }
+    sim_reconnect(env, node);
     kafka_send(env, node, message, &out);
 }
 

@@ -1,6 +1,7 @@
 /* The roles of a controller in its quorum, and the events that change them. */
 #include "nodes/kafka/kraft/quorum_internal.h"
 #include "sim/check/logs/promises.h"
+#include "sim/process.h"
 
 #define SHUTDOWN_NS (5 * SIM_S) /* A leader that shuts down waits this long for a successor. */
 
@@ -226,6 +227,15 @@ static void exit_process(struct kafka_quorum *q, struct sim_env *env)
     sim_exit(env);
 }
 
+/* The last fetch has failed or timed out. */
+static void fetch_again(struct kafka_quorum *q, struct sim_env *env)
+{
+    for (uint32_t i = 0; i < sim_group_size(env); i++) {
+        sim_reconnect(env, sim_group_member(env, i));
+    }
+    kafka_quorum_fetch(q, env);
+}
+
 static kafka_quorum_message_fn *const on_message[KAFKA_MESSAGE_COUNT] = {
     [KAFKA_VOTE] = kafka_quorum_vote_asked,
     [KAFKA_VOTE_RESPONSE] = kafka_quorum_vote_answered,
@@ -240,7 +250,7 @@ static kafka_quorum_message_fn *const on_message[KAFKA_MESSAGE_COUNT] = {
 
 static kafka_quorum_step_fn *const on_timer[KAFKA_QUORUM_TIMERS] = {
     [KAFKA_TIMER_ROLE] = role_timed_out,
-    [KAFKA_TIMER_FETCH] = kafka_quorum_fetch,
+    [KAFKA_TIMER_FETCH] = fetch_again,
     [KAFKA_TIMER_LINGER] = kafka_quorum_write,
     [KAFKA_TIMER_WAITS] = kafka_quorum_answer_waits,
     [KAFKA_TIMER_BEGIN] = kafka_quorum_begin_epoch,
@@ -280,6 +290,7 @@ void kafka_quorum_boot(struct kafka_quorum *q, struct sim_env *env,
                                .self = sim_self(env) - sim_group_member(env, 0),
                                .snapshot_ns = sim_monotonic_ns(env),
                                .timers = sim_timers(env, KAFKA_QUORUM_TIMERS)};
+    sim_use_linux_tcp(env);
     load_ballot(q, env);
     kafka_metalog_load(&q->log, env);
     kafka_voters_reload(q, env);
@@ -293,7 +304,8 @@ void kafka_quorum_boot(struct kafka_quorum *q, struct sim_env *env,
         kafka_quorum_resign(q, env);
     }
     /* The only voter does not wait for a time-out (KafkaRaftClient.initialize). */
-    if (q->voters.places == kafka_bit((int32_t)q->self) && q->role != KAFKA_QUORUM_LEADER) {
+    if ((q->voters.places == kafka_bit((int32_t)q->self) || config->campaigns_first) &&
+        q->role != KAFKA_QUORUM_LEADER) {
         kafka_quorum_campaign(q, env);
     }
 }

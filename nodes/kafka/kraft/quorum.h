@@ -52,6 +52,7 @@ struct kafka_quorum_config {
     uint64_t snapshot_ns;    /* or the first commit after this time; 0: no such time. */
     uint32_t initial_voters; /* The first places of the group; 0: all. */
     bool dynamic;            /* kraft.version 1 */
+    bool campaigns_first;    /* At its start, without a time-out. */
     uint64_t rules;          /* enum kafka_rule */
     uint64_t bugs;           /* enum kafka_controller_bug */
 };

@@ -53,7 +53,7 @@ static kafka_set update_brokers(struct kafka_zk_controller *c, struct sim_env *e
             c->bounced |= was_live;
             *info = (struct kafka_broker_info){
                 .epoch = (int64_t)r->czxid, .incarnation = r->incarnation, .rack = r->rack};
-            sim_timer_set(env, c->core.timers + KAFKA_TIMER_TOPICS, SIM_S);
+            kafka_create_topics_soon(&c->core, env);
         }
     }
     return (before ^ live_brokers(&c->core.image)) | c->bounced;

@@ -56,7 +56,7 @@ static void copy_to_log(struct kafka_controller *c, struct sim_env *env)
     }
     kafka_zk_reconcile(c, env);
     write_phase(c, env, KAFKA_DUAL_WRITE);
-    sim_timer_set(env, c->timers + KAFKA_TIMER_TOPICS, SIM_S);
+    kafka_create_topics_soon(c, env);
 }
 
 /* After a failover, the first write repairs what the last controller left unwritten (KAFKA-15010).

@@ -159,7 +159,10 @@ static long set_timeout(struct thread *t)
         return -EINVAL;
     }
     if (precise ? t->arguments[3] != 0 : int_argument(t, 3) >= 0) {
-        time_set_deadline(t, now_ns(t->machine) + ns);
+        /* 0.1 %, and at most 100 ms (select_estimate_accuracy() in fs/select.c). A program that
+         * asks whether more than its timeout has passed would otherwise wait twice. */
+        const uint64_t slack_ns = t->machine->linux_timers ? smaller(ns / 1000, 100 * SIM_MS) : 0;
+        time_set_deadline(t, now_ns(t->machine) + ns + slack_ns);
     }
     return signal_replace_mask(t, t->call == SYS_epoll_wait ? 0 : t->arguments[4]);
 }

@@ -201,6 +201,7 @@ struct machine {
     struct disk *disk;
     struct guest_shared shared;
     uint32_t cpus;
+    bool linux_timers;
     uint64_t memory_bytes;
     uint32_t timer;
     struct program *programs;

@@ -1,5 +1,6 @@
 /* The calls on sockets. */
 #include "nodes/supervisor/calls/socket.h"
+#include "sim/process.h"
 
 #include <arpa/inet.h>
 
@@ -398,6 +399,11 @@ static long on_bind(struct thread *t)
     return 0;
 }
 
+static void use_streams(const struct machine *m)
+{
+    (m->linux_timers ? sim_use_linux_tcp : sim_use_shared_streams)(m->env);
+}
+
 static long on_listen(struct thread *t)
 {
     long error;
@@ -408,7 +414,7 @@ static long on_listen(struct thread *t)
     give_port(t->machine, socket);
     socket->state = SOCKET_LISTENING;
     if (!socket->is_unix) {
-        sim_use_shared_streams(t->machine->env);
+        use_streams(t->machine);
         notice_add(t->machine, MACHINE_LISTENS, t->process->program, (int)socket->local.port, "");
     }
     return 0;
@@ -453,7 +459,10 @@ static long begin_connect(struct thread *t, struct socket *socket)
         return 0;
     }
     if (to.node != socket->local.node) {
-        sim_use_shared_streams(t->machine->env);
+        use_streams(t->machine);
+        if (t->machine->linux_timers) {
+            sim_reconnect(t->machine->env, to.node);
+        }
     }
     network_send(t->machine, socket, NETWORK_CONNECT, "", 0);
     return socket->file.flags & O_NONBLOCK && !socket->is_unix ? -EINPROGRESS : 0;

@@ -244,10 +244,12 @@ static void read_numbers(struct reader *r, const struct json_at *root, struct se
 
 static void read_root(struct reader *r, struct server_description *d)
 {
-    static const char *const keys[] = {
-        "name",   "summary", "binary",      "command", "adapter",    "peer", "peer_separator",
-        "joins",  "files",   "environment", "port",    "log_prefix", "log",  "objects",
-        "checks", "settle",  "extension",   "sources", "hunt",       NULL};
+    static const char *const keys[] = {"name",      "summary",     "binary",         "command",
+                                       "adapter",   "peer",        "peer_separator", "joins",
+                                       "files",     "environment", "port",           "log_prefix",
+                                       "log",       "objects",     "checks",         "settle",
+                                       "extension", "sources",     "hunt",           "linux_timers",
+                                       NULL};
     static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789_-";
     const struct json_at root = json_root(d->tree);
     if (!is_object(r, &root, keys)) {
@@ -261,6 +263,7 @@ static void read_root(struct reader *r, struct server_description *d)
     d->summary = string_at(r, &root, "summary");
     d->extension = string_at(r, &root, "extension");
     d->log_prefix = string_at(r, &root, "log_prefix");
+    d->linux_timers = flag_at(r, &root, "linux_timers") > 0;
     d->binary = template_at(r, &root, "binary", "");
     d->command = template_at(r, &root, "command", "");
     d->adapter = template_at(r, &root, "adapter", "");

@@ -119,7 +119,11 @@ def connect(kind: int, settings: dict[str, str], report: Any = None) -> int:
 class Load:
     def __init__(self, node: Node) -> None:
         self.node = node
-        self.paced_ns, self.paced_due, self.rate = now_ns(), 0, node.number("throughput")
+        self.paced_due, self.rate = 0, node.number("throughput")
+        time.sleep(random.random() / max(1, self.rate))  # Each seed has another phase.
+        self.began_ms = max(1, now_ns() // 10**6)  # It selects the keys.
+        self.paced_ns = self.began_ms * 10**6
+        tell("phase", "send", self.began_ms)
         texts = itertools.takewhile(bool, (node.own.get(f"order.{i}", "") for i in itertools.count()))
         self.orders = [(int(text.split()[0]), int(text.split()[2])) for text in texts]
         self.sent = self.stamp_ns = self.client = 0
@@ -170,7 +174,8 @@ class Load:
         value = node.number("node") << TIME_BITS | self.stamp_ns
         payload = value.to_bytes(8, "big").ljust(node.number("record.size"), b"\0")
         hot = random.randrange(100) < node.number("hot.key.percent")
-        number = 1 if hot else random.randint(1, node.number("keys")) if node.number("keys") else 0
+        mixed = ((self.began_ms << 20) + self.sent) * 0x9e3779b97f4a7c15 % 2**64 >> 33
+        number = 1 if hot else 1 + mixed % node.number("keys") if node.number("keys") else 0
         key = number.to_bytes(8, "little") if number else None
         parts = (payload, len(payload), key, len(key or b""))
         tell("send", value, node.topics[turn])
@@ -194,12 +199,15 @@ class Load:
             if transactional and self.ends_ns is None and self.sent < due:
                 if error := rd("begin_transaction", self.client):
                     raise Failure(rd("error_string", error).decode())
+                tell("phase", "transaction")
                 self.failed = False
                 self.ends_ns = now_ns() + self.node.number("transaction.duration.ms") * 10**6
             while self.sent < due and not (transactional and self.failed):
                 self.send(topics)
-            wait_ms = 500 // self.rate if self.rate and self.sent < most else 50
-            rd("poll", self.client, max(1, min(50, wait_ms)))
+            next_ns = min(now_ns() + 50 * 10**6, self.ends_ns or 2**63)
+            if self.rate and self.sent < most:
+                next_ns = min(next_ns, self.paced_ns + (self.sent + 1 - self.paced_due) * 10**9 // self.rate)
+            rd("poll", self.client, max(1, -((now_ns() - next_ns) // 10**6)))
 
 
 class Application:
@@ -262,6 +270,9 @@ def main() -> None:
     program = Load(node) if node.own["role"] == "producer" else Application(node)
     if now_ns() < STARTED_NS:
         node.await_topics()
+        time.sleep(node.number("stagger.ms") / 1000)
+    if isinstance(program, Application):
+        tell("phase", "start")
     while True:
         try:
             program.run()

@@ -30,7 +30,9 @@ final class Application implements ConsumerRebalanceListener {
     void run() throws InterruptedException {
         if (Node.nowNs() < Server.STARTED_NS) {
             awaitTopics();
+            Thread.sleep(node.number("stagger.ms"));
         }
+        Node.tell("phase", "start");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             closes = true;
             try {

@@ -16,7 +16,8 @@ final class Load {
     private final String[] topics;
     private final boolean transactional;
     private long rate;
-    private long pacedNs = Node.nowNs(); // Since then `rate` applies,
+    private final long beganMs; // It selects the keys.
+    private long pacedNs; // Since then `rate` applies,
     private long pacedDue; // and so many records were due before.
     private int nextOrder;
     private long sent;
@@ -24,11 +25,15 @@ final class Load {
     private long endsNs = -1; // Of the open transaction.
     private volatile boolean failed; // A record of that transaction has.
 
-    Load(Node node) {
+    Load(Node node) throws InterruptedException {
         this.node = node;
         topics = node.text("topic").split("[, ]+");
         transactional = node.kafka.containsKey("transactional.id");
         rate = node.number("throughput");
+        Node.sleepNs(Node.RANDOM.nextLong(1 + 1_000_000_000 / Math.max(1, rate))); // Each seed has another phase.
+        beganMs = Math.max(1, Node.nowNs() / 1_000_000);
+        pacedNs = beganMs * 1_000_000;
+        Node.tell("phase", "send", beganMs);
     }
 
     void run() throws InterruptedException {
@@ -65,6 +70,7 @@ final class Load {
             long due = Math.min(most, due());
             if (transactional && endsNs < 0 && sent < due) {
                 producer.beginTransaction();
+                Node.tell("phase", "transaction");
                 failed = false;
                 endsNs = Node.nowNs() + node.number("transaction.duration.ms") * 1_000_000;
             }
@@ -124,7 +130,7 @@ final class Load {
     private byte[] key() {
         long keys = node.number("keys");
         long key = Node.RANDOM.nextInt(100) < node.number("hot.key.percent") ? 1
-            : keys > 0 ? 1 + Node.RANDOM.nextLong(keys) : 0;
+            : keys > 0 ? 1 + (((beganMs << 20) + sent) * 0x9e3779b97f4a7c15L >>> 33) % keys : 0;
         return key == 0 ? null : ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(key).array();
     }
 

@@ -38,7 +38,10 @@ final class Node {
             Pattern.compile("Leader (\\S+)-(\\d+) .*starts at leader epoch (\\d+)")),
         new Clue("follows", "starts at leader epoch",
             Pattern.compile("Follower (\\S+)-(\\d+) starts at leader epoch (\\d+)")),
-        new Clue("controls", "Becoming the active controller", Pattern.compile("at epoch (\\d+)")));
+        new Clue("controls", "Becoming the active controller", Pattern.compile("at epoch (\\d+)")),
+        new Clue("phase active", "Becoming the active controller", Pattern.compile("")),
+        new Clue("phase isr_check", "from STARTING to RECOVERY", Pattern.compile("")),
+        new Clue("phase heartbeat", "from RECOVERY to RUNNING", Pattern.compile("")));
 
     final Map<String, Object> kafka = new HashMap<>();
     private final Map<String, String> own = new HashMap<>();

@@ -28,7 +28,7 @@ final class Server {
             return;
         }
         // Computing takes no virtual time, so a JVM would start at once.
-        long startNs = bootNs < FIRST_BOOT_NS ? node.drawNs("phase") : node.drawNs("jvm.start.time");
+        long startNs = bootNs < FIRST_BOOT_NS ? node.drawNs("phase") : node.number("jvm.start.time");
         configure(node);
         Node.sleepNs(startNs - (Node.nowNs() - bootNs));
         Thread operator = new Thread(new Operator(node, bootNs));
