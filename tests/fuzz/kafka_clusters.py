@@ -3,6 +3,7 @@
 Faults end by FAULTS_END_S, and the load soon after. A run must keep every invariant, show no anomaly that Kafka does not
 document, and recover: at the end all replicas are in sync, all groups are stable, and a new producer can write."""
 import random
+import re
 
 FAULTS_BEGIN_S, FAULTS_END_S, LOAD_END_S, PROBE_S, END_S = 6, 24, 27, 56, 60
 PROBE_RECORDS = 10
@@ -161,6 +162,16 @@ class Cluster:
         return [{"at": f"{at_ms}ms", **rng.choice(actions), "for": f"{length_ms}ms"}]
 
 
+def compact(rng, groups, faults):
+    """Make the topic of the load a compacted one."""
+    lag = rng.choice(["", " --config min.compaction.lag.ms=3000", " --config min.cleanable.dirty.ratio=0"])
+    configs = f"--topic in --config cleanup.policy=compact --config segment.ms={rng.choice([1, 500, 3000])}{lag}"
+    for config in [groups[1]["config"], *(f["admin"]["set"] for f in faults if "admin" in f)]:
+        config["topics"] = config["topics"].replace("--topic in", configs, 1)
+    groups[1]["config"]["log.cleaner.backoff.ms"] = rng.choice([100, 2000])
+    groups[2]["config"]["keys"] = rng.choice([1, 5, 30])
+
+
 def generate(seed):
     """A description of the seed's cluster, and its scenario."""
     rng = random.Random(seed)
@@ -169,6 +180,8 @@ def generate(seed):
     faults = [step for _ in range(rng.choice([4, 15, 30, 50])) for step in cluster.fault(groups)]
     faults += cluster.growth()
     probe = cluster.client("producer", "probe", {"topic": "probe", "acks": "all", "keys": 100, "num.records": PROBE_RECORDS})
+    if rng.random() < 0.25 and not cluster.deletes:
+        compact(rng, groups, faults)
     return cluster.version, {
         "title": f"Kafka cluster {seed}", "why": "Kafka must survive these faults.", "seed": seed, "duration": f"{END_S}s",
         "topology": {"zones": ZONES, "links": [{"latency": rng.choice(["200us..1ms", "1ms", "1ms..10ms", "5ms..25ms"])}]},
@@ -181,4 +194,5 @@ def generate(seed):
 
 def is_allowed(check):
     """Is this violation a documented hazard?"""
-    return check["name"].split(".")[-1] in HAZARDS and (", as " in check["detail"] or ", after " in check["detail"])
+    verdict = re.split("[:;]", check["detail"])[0]  # Without the example that follows.
+    return check["name"].split(".")[-1] in HAZARDS and re.search(", (which|because|after) ", verdict) is not None
