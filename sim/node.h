@@ -165,6 +165,17 @@ SIM_NODISCARD enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_
                                                     struct sim_label label);
 void sim_disk_truncate(struct sim_env *env, uint32_t file, uint64_t from);  /* Drop >= from. */
 void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before); /* Drop < before. */
+/* Replace the records below `before` with at most as many, which then end there. This is atomic and
+ * at once durable, like the rename of a file that was written and synced in the background. It is
+ * possible only if the old records are durable, and the disk is not full. */
+struct sim_disk_record {
+    const void *data;
+    uint32_t size_bytes, padding_bytes;
+    struct sim_label label;
+};
+bool sim_disk_can_swap(const struct sim_env *env, uint32_t file, uint64_t before);
+void sim_disk_swap(struct sim_env *env, uint32_t file, uint64_t before,
+                   const struct sim_disk_record *records, uint32_t count);
 /* Make durable all that was written before this call. SIM_EVENT_SYNCED(token) reports completion,
  * in the order of the calls. After a failed sync the writes that it covered may or may not be
  * durable. */

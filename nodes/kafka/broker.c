@@ -277,6 +277,7 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
     kafka_storage_boot(b, env);
     kafka_image_init(&b->image);
     kafka_zk_boot(b, env);
+    b->storage.cleaner_timer = sim_timers(env, 1);
     if (!b->zk) {
         sim_use_linux_tcp(env);
         kafka_observe(b, env);
@@ -310,6 +311,8 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     } else if (b->state == KAFKA_STOPPED) {
         stopped_event(b, env, event);
         return;
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer == b->storage.cleaner_timer) {
+        kafka_wake_cleaner(b, env);
     } else if (b->zk && kafka_zk_event(b, env, event)) {
         /* Handled. */
     } else if (event->kind == SIM_EVENT_MESSAGE) {

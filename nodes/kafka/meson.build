@@ -6,6 +6,7 @@ nodes_sources += files(
   'apps/reader.c',
   'apps/table.c',
   'broker.c',
+  'broker/cleaner.c',
   'broker/client.c',
   'broker/drawing.c',
   'broker/fetcher.c',

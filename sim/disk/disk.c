@@ -177,6 +177,42 @@ enum sim_status sim_disk_do_discard(struct sim_disk *disk, uint32_t file, uint64
     return SIM_OK;
 }
 
+bool sim_disk_may_swap(const struct sim_disk *disk, uint32_t file, uint64_t before)
+{
+    const struct disk_file *f = file_seen(disk, file);
+    bool durable = f->cached.begin < before && f->cached.begin == f->durable.begin;
+    for (uint64_t position = f->cached.begin; durable && position < before; position++) {
+        const struct disk_blob *blob = disk_image_get(&f->cached, position);
+        durable = blob && blob->whole && blob == disk_image_get(&f->durable, position);
+    }
+    return durable && !disk->knobs->is_full;
+}
+
+enum sim_status sim_disk_do_swap(struct sim_disk *disk, uint32_t file, uint64_t before,
+                                 const struct sim_disk_record *records, uint32_t count)
+{
+    assert(sim_disk_may_swap(disk, file, before));
+    struct disk_file *f = &disk->files[file];
+    assert(count <= before - f->cached.begin);
+    const uint64_t begin = before - count;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sim_disk_record *r = &records[i];
+        struct disk_blob *blob = disk_blob_new(
+            disk->arena, r->size_bytes, (uint64_t)r->size_bytes + r->padding_bytes, r->label, 2);
+        if (!blob) {
+            return SIM_ENOMEM;
+        }
+        memcpy(blob->bytes, r->data, r->size_bytes);
+        disk->used_bytes += blob->used_bytes - disk_image_get(&f->cached, begin + i)->used_bytes;
+        disk_image_put(disk->arena, &f->cached, begin + i, blob);
+        disk_image_put(disk->arena, &f->durable, begin + i, blob);
+    }
+    disk->used_bytes -= disk_image_bytes(&f->cached, f->cached.begin, begin);
+    disk_image_discard(disk->arena, &f->cached, begin);
+    disk_image_discard(disk->arena, &f->durable, begin);
+    return SIM_OK;
+}
+
 /* ---- Reading ------------------------------------------------------------------------ */
 
 uint64_t sim_disk_cached_begin(const struct sim_disk *disk, uint32_t file)

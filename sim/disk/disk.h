@@ -68,6 +68,11 @@ SIM_NODISCARD enum sim_status sim_disk_do_truncate(struct sim_disk *disk, uint32
                                                    uint64_t from);
 SIM_NODISCARD enum sim_status sim_disk_do_discard(struct sim_disk *disk, uint32_t file,
                                                   uint64_t before);
+bool sim_disk_may_swap(const struct sim_disk *disk, uint32_t file, uint64_t before);
+SIM_NODISCARD enum sim_status sim_disk_do_swap(struct sim_disk *disk, uint32_t file,
+                                               uint64_t before,
+                                               const struct sim_disk_record *records,
+                                               uint32_t count);
 
 /* Begin a sync at `now_ns`; *done_ns says when to call sim_disk_finish_sync(): the syncs
  * before it come first, then a sample of the latency and the time for the bytes written since

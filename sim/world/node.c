@@ -311,6 +311,19 @@ void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before)
     sim_faults_call(env, SIM_CALL_REMOVE, true, file);
 }
 
+bool sim_disk_can_swap(const struct sim_env *env, uint32_t file, uint64_t before)
+{
+    return sim_disk_may_swap(env->disk, file, before);
+}
+
+void sim_disk_swap(struct sim_env *env, uint32_t file, uint64_t before,
+                   const struct sim_disk_record *records, uint32_t count)
+{
+    if (sim_disk_do_swap(env->disk, file, before, records, count) != SIM_OK) {
+        env->world->out_of_memory = true;
+    }
+}
+
 void sim_disk_sync(struct sim_env *env, uint64_t token)
 {
     struct sim_world *world = env->world;

@@ -258,8 +258,18 @@ Test(kafka_brokers, a_fenced_broker_gets_a_replica_only_if_its_rack_has_no_other
         TOPIC "--replica-assignment 1:2 --config unclean.leader.election.enable=true",             \
         "faults=[{'at': '6s', 'kill': 'b2', 'for': '12s'}, {'at': '17s', 'kill': 'b1'}]"
 #define COMPACTED(configs)                                                                         \
-    "duration=60050ms", LARGE, PRODUCER "keys=1",                                                  \
+    "duration=60050ms", LARGE, PRODUCER "keys=1", BROKER "log.cleaner.backoff.ms=100",             \
         TOPIC "--config cleanup.policy=compact --config segment.ms=50 " configs
+#define READER                                                                                     \
+    "nodes[3]={'kind': 'kafka_consumer', 'name': 'r', 'start': 'absent', 'config': "               \
+    "{'bootstrap.servers': 'b', 'topic': 't', 'auto.offset.reset': 'earliest'}}"
+/* 500 records of 20 keys in 5 s, five in a batch. Each batch has a segment of its own. */
+#define FEW_KEYS                                                                                   \
+    "duration=40s", BROKER "log.cleaner.backoff.ms=1000",                                          \
+        "nodes[2].config={'bootstrap.servers': 'b', 'topic': 't', 'throughput': 100, 'keys': 20, " \
+        "'num.records': 500, 'record.size': 10000, 'batch.size': 60000, 'linger.ms': 50}",         \
+        TOPIC "--replica-assignment 1:2:3 --config cleanup.policy=compact --config segment.ms=1 "  \
+              "--config min.cleanable.dirty.ratio=0"
 #define LARGE PRODUCER "record.size=10000"
 
 Test(kafka_brokers, settings_and_commands_have_their_effects)
@@ -309,16 +319,39 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "faults=[" ALTER("100s", "--replica-assignment 4:2:3") "]",
          "expect={'reassigning_partitions': 0}"},
         {"title=the cleaner keeps the last record of a key", COMPACTED(""),
-         "expect={'compacted_bytes': '10000..31000'}"},
+         "expect={'compacted_bytes': '20000..41000', 'disk_max': '<= 100kB'}"},
+        {"title=it sleeps for its backoff", COMPACTED(""),
+         BROKER "log.cleaner.backoff.ms=100000000", "expect={'compacted_bytes': '>= 5900000'}"},
+        {"title=a late consumer reads the last record of each key, and the active segment",
+         FEW_KEYS, READER, "faults=[{'at': '20s', 'join': 'r'}]", "checks=all",
+         "expect={'r.processed': '20..25', 'r.lag': 0, 'r.missed': 0, 'acked_lost': 0, "
+         "'clients_agree': 'holds'}"},
+        {"title=an early consumer reads all", FEW_KEYS, READER,
+         "faults=[{'at': '1ms', 'join': 'r'}]", "expect={'r.processed': 500}"},
+        /* The burst of this throttle is 550 kB, and 5 MB were written. */
+        {"title=a new replica copies only what is left, and can lead after a power cut", FEW_KEYS,
+         READER, BROKER "leader.replication.throttled.rate=50000",
+         BROKER "vm.dirty_expire_centisecs=100",
+         "faults=[" ALTER("10s",
+                          "--replica-assignment 4") ", {'at': '14s', 'wipe': ['b1', 'b2', 'b3']}, "
+                                                    "{'at': '16s', 'crash': 'b4', 'for': '1s'}, "
+                                                    "{'at': '32s', 'join': 'r'}]",
+         "expect={'r.processed': '20..25', 'acked_lost': 0, 'reassigning_partitions': 0}"},
+        /* The survivor has only the first records. b1 has removed most of the others. */
+        {"title=removed records are lost with the last record of their key", FEW_KEYS, "checks=[]",
+         BROKER "unclean.leader.election.enable=true",
+         "faults=[{'at': '4s', 'kill': ['b2', 'b3']}, {'at': '20s', 'kill': 'b1'}, {'at': '21s', "
+         "'restart': 'b2'}]",
+         "expect={'acked_kept': 'violated', 'acked_lost': '200..450', 'as_documented': 'holds'}"},
         {"title=but none that is younger than the least lag",
          COMPACTED("--config min.compaction.lag.ms=20000"),
          "expect={'compacted_bytes': '2000000..2200000'}"},
         {"title=it waits until enough of the log is dirty",
          COMPACTED("--config min.cleanable.dirty.ratio=0.999"),
-         "expect={'compacted_bytes': '4400000..4800000'}"},
+         "expect={'compacted_bytes': '>= 5900000'}"},
         {"title=or a record is older than the greatest lag",
          COMPACTED("--config min.cleanable.dirty.ratio=1 --config max.compaction.lag.ms=5000"),
-         "expect={'compacted_bytes': '10000..31000'}"},
+         "expect={'compacted_bytes': '20000..550000'}"},
         {"title=a throttled reassignment ends", "duration=60s", LARGE,
          BROKER "leader.replication.throttled.rate=400000",
          "faults=[" ALTER("30s", "--replica-assignment 4:2:3") "]",

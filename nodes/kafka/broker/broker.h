@@ -100,10 +100,11 @@ struct kafka_slot {          /* A partition that has a replica here. */
     int32_t asked_epoch;     /* The leader epoch at the time of its last request. */
     uint64_t fetch_after_ns; /* No fetch before this time. */
     struct kafka_replica replica;
-    int64_t unflushed;   /* Records, for flush.messages. */
-    uint64_t flush;      /* The last one that flush.messages has demanded. */
-    uint64_t flushed_ns; /* When flush.ms last demanded one. */
-    int64_t told_hw;     /* The last one reported to the checks. */
+    int64_t unflushed;    /* Records, for flush.messages. */
+    uint64_t flush;       /* The last one that flush.messages has demanded. */
+    uint64_t flushed_ns;  /* When flush.ms last demanded one. */
+    int64_t cleans_below; /* An offset, once the cleaner's flush is done; 0: none. */
+    int64_t told_hw;      /* The last one reported to the checks. */
     kafka_set told_isr;
 };
 

@@ -16,7 +16,7 @@
  *     AllocateProducerIds     broker 4 | its epoch 8 (from a broker to the controller)
  *     ...Response             error 4
  *
- * The number matches an answer to its request. */
+ * The number matches an answer to its request. The first of a span may have KAFKA_WANTS_KEYS. */
 #include "nodes/kafka/broker/broker.h"
 #include "sim/process.h"
 
@@ -56,7 +56,9 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const stru
     for (const struct kafka_topic *t = NULL; name && (t = kafka_next_named(&b->image, name, t));) {
         for (uint32_t i = t->first; i < t->first + t->partitions; i++) {
             kafka_put32(&out, (int32_t)i);
-            kafka_put32(&out, (int32_t)t->first);
+            kafka_put32(
+                &out, (int32_t)t->first |
+                          (kafka_topic_get(t, KAFKA_CONFIG_COMPACT, false) ? KAFKA_WANTS_KEYS : 0));
             kafka_put32(&out, b->image.partitions[i].leader);
             kafka_put32(&out, b->image.partitions[i].leader_epoch);
         }

@@ -47,7 +47,14 @@ static __attribute__((flatten)) bool log_entry(const void *state, struct sim_env
                                                uint32_t number, uint64_t offset,
                                                struct sim_entry_id *id)
 {
-    return entry(state, env, number, (int64_t)offset, id);
+    if (entry(state, env, number, (int64_t)offset, id)) {
+        return true;
+    }
+    const struct kafka_log *log = &kafka_slot(state, number)->replica.log;
+    struct kafka_batch next;
+    id->term = SIM_TERM_COMPACTED;
+    return kafka_log_batch(log, env, kafka_log_find(log, env, (int64_t)offset), &next) &&
+           (next.flags & KAFKA_BATCH_CLEANED);
 }
 
 static __attribute__((flatten)) bool stored_alike(const void *const states[2],
@@ -63,8 +70,8 @@ static __attribute__((flatten)) bool stored_alike(const void *const states[2],
         kafka_batch_prefetch(sim_disk_read(envs[0], a->file, i + KAFKA_READ_AHEAD, NULL));
         kafka_batch_prefetch(sim_disk_read(envs[1], b->file, k + KAFKA_READ_AHEAD, NULL));
         if (!kafka_log_batch(a, envs[0], i, &x) || !kafka_log_batch(b, envs[1], k, &y) ||
-            x.base > offset || x.count != y.count ||
-            memcmp(x.encoded, y.encoded, kafka_batch_bytes(x.count)) != 0) {
+            x.base > offset || x.count != y.count || x.flags != y.flags ||
+            memcmp(x.encoded, y.encoded, kafka_batch_bytes(&x)) != 0) {
             return false;
         }
         offset = x.base + x.count;

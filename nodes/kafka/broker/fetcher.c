@@ -283,13 +283,15 @@ static void take_batches(struct kafka_broker *b, struct sim_env *env, struct kaf
     const uint64_t before_bytes = r->log.size_bytes;
     struct kafka_batch batch;
     /* A batch of a later epoch was read after the leader truncated its log (KAFKA-18723). */
-    while (node_left(&in) > 0 && kafka_batch_read(&in, &batch) && batch.base <= r->log.leo &&
+    while (node_left(&in) > 0 && kafka_batch_read(&in, &batch) &&
+           (batch.base < r->log.leo || kafka_batch_follows(&batch, r->log.leo)) &&
            batch.base + batch.count > r->log.leo && (batch.epoch <= r->leader_epoch || !fenced)) {
         /* Only a follower that has diverged unnoticed continues in the middle of a batch. */
-        const uint32_t skipped = (uint32_t)(r->log.leo - batch.base);
+        const uint32_t skipped = batch.base < r->log.leo ? (uint32_t)(r->log.leo - batch.base) : 0;
         batch.base += skipped;
         batch.count -= skipped;
         batch.values += 8 * (size_t)skipped;
+        batch.keys = batch.keys ? batch.keys + 8 * (size_t)skipped : NULL;
         batch.encoded = skipped ? NULL : batch.encoded;
         if (!kafka_store(b, env, slot, &batch)) {
             break;

@@ -9,12 +9,6 @@ struct kafka_deletion {
     int64_t before; /* An offset. */
 };
 
-struct segment {
-    int64_t end;
-    uint64_t size_bytes;
-    uint64_t newest_ns; /* The greatest timestamp. */
-};
-
 /* ---- Files --------------------------------------------------------------------------------- */
 
 static void wake_by(struct kafka_broker *b, struct sim_env *env, uint64_t due_ns)
@@ -79,16 +73,20 @@ void kafka_delete_files(struct kafka_broker *b, struct sim_env *env)
 
 /* ---- Segments ------------------------------------------------------------------------------ */
 
-/* The segment that begins at `start`. */
-static struct segment segment_at(const struct kafka_broker *b, struct sim_env *env,
-                                 const struct kafka_replica *r, int64_t start)
+struct kafka_segment kafka_segment_at(const struct kafka_broker *b, struct sim_env *env,
+                                      const struct kafka_replica *r, int64_t start)
 {
     const uint64_t max_bytes = (uint64_t)kafka_log_config(
         b, env, r->partition, KAFKA_CONFIG_SEGMENT_BYTES, KAFKA_SET_SEGMENT_BYTES);
-    const uint64_t max_ns =
-        SIM_MS * (uint64_t)kafka_log_config(b, env, r->partition, KAFKA_CONFIG_SEGMENT_MS,
-                                            KAFKA_SET_SEGMENT_MS);
-    struct segment s = {.end = start};
+    const struct kafka_topic *topic = &b->image.topics[b->image.partitions[r->partition].topic];
+    const int64_t roll_ms =
+        kafka_log_config(b, env, r->partition, KAFKA_CONFIG_SEGMENT_MS, KAFKA_SET_SEGMENT_MS);
+    const int64_t lag_ms =
+        kafka_topic_get(topic, KAFKA_CONFIG_COMPACT, false) /* LogConfig.maxSegmentMs */
+            ? kafka_topic_get(topic, KAFKA_CONFIG_MAX_COMPACTION_LAG, roll_ms)
+            : roll_ms;
+    const uint64_t max_ns = SIM_MS * (uint64_t)(lag_ms < roll_ms ? lag_ms : roll_ms);
+    struct kafka_segment s = {.end = start};
     struct kafka_batch batch;
     uint64_t first_ns = 0;
     for (uint64_t i = kafka_log_find(&r->log, env, start); kafka_log_batch(&r->log, env, i, &batch);
@@ -120,7 +118,7 @@ static int64_t retained_start(const struct kafka_broker *b, struct sim_env *env,
     uint64_t size_bytes = r->log.size_bytes;
     int64_t start = r->log.start;
     while (start < r->log.hw && (size_bytes > max_bytes || oldest_ms > 0)) {
-        const struct segment s = segment_at(b, env, r, start);
+        const struct kafka_segment s = kafka_segment_at(b, env, r, start);
         size_bytes -= s.size_bytes;
         if (s.end <= start || s.end > r->log.hw ||
             (size_bytes < max_bytes && s.newest_ns / SIM_MS >= oldest_ms)) {

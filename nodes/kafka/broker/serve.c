@@ -179,7 +179,7 @@ static bool try_answer(struct kafka_broker *b, struct sim_env *env,
     bool news = reader.around.now_ns >= wait->deadline_ns || wait->count == 0;
     /* The buffer grows with the answers, so that soon only Kafka's own limits cut them. */
     if (!node_grow(env, &b->answer, &b->answer_capacity,
-                   2 * (b->answer_size + kafka_batch_bytes(KAFKA_BATCH_RECORDS)), 1)) {
+                   2 * (b->answer_size + KAFKA_BATCH_HEADER + 8 * KAFKA_BATCH_RECORDS), 1)) {
         return true;
     }
     reader.out = (struct kafka_out){.bytes = b->answer, .capacity = b->answer_capacity};

@@ -69,6 +69,31 @@ void kafka_flush_by_time(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
+/* Kafka's thread would spin without a backoff. */
+static uint64_t cleaner_backoff_ns(const struct sim_env *env)
+{
+    const int64_t backoff_ms = sim_setting(env, KAFKA_SET_CLEANER_BACKOFF);
+    return SIM_MS * (uint64_t)(backoff_ms < 10          ? 10
+                               : backoff_ms > INT32_MAX ? INT32_MAX
+                                                        : backoff_ms);
+}
+
+static SIM_RARE void start_cleaner(struct kafka_storage *s, struct sim_env *env)
+{
+    s->has_cleaner = true;
+    sim_timer_set(env, s->cleaner_timer, kafka_phase(env, cleaner_backoff_ns(env)));
+}
+
+void kafka_wake_cleaner(struct kafka_broker *b, struct sim_env *env)
+{
+    struct kafka_storage *s = &b->storage;
+    if (!s->cleaner_flush && kafka_cleaner_choose(b, env)) {
+        flush(s, env);
+        s->cleaner_flush = s->flushes;
+    }
+    sim_timer_set(env, s->cleaner_timer, cleaner_backoff_ns(env));
+}
+
 __attribute__((flatten)) bool kafka_store(struct kafka_broker *b, struct sim_env *env,
                                           struct kafka_slot *slot, const struct kafka_batch *batch)
 {
@@ -82,6 +107,9 @@ __attribute__((flatten)) bool kafka_store(struct kafka_broker *b, struct sim_env
     } else if (status != SIM_OK) {
         halt(b, env, status);
         return false;
+    }
+    if (r->log.has_keys && !s->has_cleaner) {
+        start_cleaner(s, env);
     }
     s->dirty_bytes += r->log.size_bytes - before_bytes;
     slot->unflushed += batch->count;
@@ -155,6 +183,9 @@ struct kafka_slot *kafka_open_slot(struct kafka_broker *b, struct sim_env *env, 
         kafka_log_load(log, env, KAFKA_FILE_LOGS + KAFKA_LOG_FILES * partition);
         log->hw = saved_watermark(env, partition);
         log->hw = log->hw < log->start ? log->start : log->hw > log->leo ? log->leo : log->hw;
+        if (log->has_keys && !b->storage.has_cleaner) {
+            start_cleaner(&b->storage, env);
+        }
     }
     return slot;
 }
@@ -228,6 +259,10 @@ void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim
     if (event->status != SIM_OK) {
         halt(b, env, event->status);
     } else if (b->state != KAFKA_STOPPED) {
+        if (s->cleaner_flush == s->flushed) {
+            s->cleaner_flush = 0;
+            kafka_cleaner_clean(b, env);
+        }
         kafka_coordinator_settle(b, env);
         kafka_settle_produces(b, env);
         kafka_resume_fetchers(b, env);

@@ -1,5 +1,5 @@
 /* A broker's log directory: the page cache and its flushes, checkpoints, the clean-shutdown marker
- * (storage.c), and retention (retention.c).
+ * (storage.c), retention (retention.c) and compaction (cleaner.c).
  *
  * An append goes to the page cache, and by default no request waits for the disk. A writer waits
  * only if the topic's flush.messages says so, or if Linux has more than vm.dirty_bytes to write
@@ -10,6 +10,7 @@
 #include "nodes/kafka/log/batch.h"
 
 struct kafka_broker;
+struct kafka_replica;
 struct kafka_slot;
 
 struct kafka_storage {
@@ -22,6 +23,15 @@ struct kafka_storage {
     uint32_t deletion_count;
     uint32_t deletion_capacity;
     uint64_t deletion_ns; /* When the next one is due; 0: there is none. */
+    bool has_cleaner;     /* It starts with the first log that has keys. */
+    uint32_t cleaner_timer;
+    uint64_t cleaner_flush; /* It waits for this one; 0: it sleeps. */
+};
+
+struct kafka_segment {
+    int64_t end;
+    uint64_t size_bytes;
+    uint64_t newest_ns; /* The greatest timestamp. */
 };
 
 void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env);
@@ -49,11 +59,21 @@ void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
 /* Stop serving, flush the logs, write the clean-shutdown marker, and end the process. */
 void kafka_stop(struct kafka_broker *b, struct sim_env *env);
 
+/* The segment that begins at the offset `start`. */
+struct kafka_segment kafka_segment_at(const struct kafka_broker *b, struct sim_env *env,
+                                      const struct kafka_replica *r, int64_t start);
 /* Delete the segments that exceed retention.ms or retention.bytes. */
 void kafka_apply_retention(struct kafka_broker *b, struct sim_env *env);
 /* Raise the log start offset. The disk gets the room back after file.delete.delay.ms. */
 void kafka_delete_records(struct kafka_broker *b, struct sim_env *env, struct kafka_slot *slot,
                           int64_t start);
 void kafka_delete_files(struct kafka_broker *b, struct sim_env *env);
+
+/* A turn of the cleaner, at its timer. */
+void kafka_wake_cleaner(struct kafka_broker *b, struct sim_env *env);
+/* Choose how far to clean each log; false if none needs it. */
+bool kafka_cleaner_choose(struct kafka_broker *b, struct sim_env *env);
+/* Clean them, once they are flushed. */
+void kafka_cleaner_clean(struct kafka_broker *b, struct sim_env *env);
 
 #endif

@@ -39,7 +39,7 @@ static void count_inputs(struct kafka_ledger *l, struct sim_checker *checker,
             const int64_t offset = batch.base + i;
             (void)count_up(checker, IN_ALL, kafka_batch_value(&batch, i));
             if (w->fate == KAFKA_FATE_COMMITTED && offset >= share->first_processed &&
-                offset < share->committed) {
+                offset < share->committed && !kafka_was_cleaned(l, w, i)) {
                 (void)count_up(checker, IN_CONSUMED, kafka_batch_value(&batch, i));
                 balance->missing++;
             }

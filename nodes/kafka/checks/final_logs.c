@@ -93,7 +93,13 @@ static void search_disks(struct kafka_ledger *l, uint32_t partition, struct kafk
             if (write) {
                 write->kept = true;
             }
-            log->start = number == begin && batch.base > log->start ? batch.base : log->start;
+            if (write && batch.keys) {
+                kafka_keys_found(l, write, &batch);
+            }
+            if (number == begin && batch.base > log->start &&
+                !(batch.flags & KAFKA_BATCH_CLEANED)) {
+                log->start = batch.base;
+            }
             if (batch.epoch > newest.epoch ||
                 (batch.epoch == newest.epoch && batch.base > newest.base)) {
                 newest = batch;
@@ -125,7 +131,12 @@ static void locate_writes(struct kafka_ledger *l, uint32_t partition, struct kaf
                                       : KAFKA_FATE_COMMITTED;
             write->fate = (uint8_t)(fate ? fate : KAFKA_FATE_OPEN);
             write->copies++;
-            write->found_at = batch.base;
+            const bool is_second = write->cleaned && write->found_at < batch.base &&
+                                   !(write->traits & KAFKA_TRAIT_IDEMPOTENT);
+            write->found_at = is_second ? write->found_at : batch.base;
+            if (batch.keys) {
+                kafka_keys_found(l, write, &batch);
+            }
         }
     }
 }

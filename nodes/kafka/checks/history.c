@@ -4,7 +4,7 @@
  * consumer is a new process after each assignment or seek, so it may never skip or repeat a record.
  * A run ends without final polls, so a send counts as acknowledged only if some consumer has read
  * across its offset. Each isolation level is judged by itself, because aborted records are a part
- * of the log for one and not for the other. */
+ * of the log for one and not for the other. Records that compaction has removed are left out. */
 #include "nodes/kafka/checks/clients.h"
 #include "sim/consistency/logs/log.h"
 
@@ -53,8 +53,9 @@ static bool add_sends(struct kafka_ledger *l, struct sim_log *log, bool read_com
             /* If a batch was polled only in part, that must not prove that its rest was due. */
             fine = (r > 0 && outcome != SIM_TXN_INFO) || begin(log, producer, outcome);
             fine =
-                fine && sim_log_send(log, w->partition, w->number + r,
-                                     w->offset < 0 ? SIM_LOG_NO_OFFSET : w->offset + r) == SIM_OK;
+                fine && (kafka_was_cleaned(l, w, r) ||
+                         sim_log_send(log, w->partition, w->number + r,
+                                      w->offset < 0 ? SIM_LOG_NO_OFFSET : w->offset + r) == SIM_OK);
         }
     }
     return fine;
@@ -70,7 +71,8 @@ static bool add_polls(struct kafka_ledger *l, struct sim_log *log, bool read_com
         }
         fine = begin(log, read->stretch->number, SIM_TXN_OK);
         for (uint32_t r = 0; fine && r < read->count; r++) {
-            fine = sim_log_poll(log, read->write->partition, read->write->number + read->index + r,
+            fine = kafka_was_cleaned(l, read->write, read->index + r) ||
+                   sim_log_poll(log, read->write->partition, read->write->number + read->index + r,
                                 read->offset + r) == SIM_OK;
         }
     }
@@ -110,7 +112,7 @@ static bool is_deleted_at(struct kafka_ledger *l, const struct kafka_write *w, i
 {
     const struct kafka_final_log *log = kafka_final_log(l, w->partition);
     return offset == w->offset && w->copies == 0 ? kafka_write_is_deleted(log, w)
-                                                 : offset < log->start;
+                                                 : offset < log->start || w->cleaned;
 }
 
 /* Clients may have seen duplicates that the final log no longer shows. NULL unless each such batch

@@ -168,7 +168,7 @@ const struct sim_figure kafka_ledger_figures[3] = {
     {.name = "compactable_bytes",
      .summary = "bytes that producers have written to compacted topics, without replication"},
     {.name = "compacted_bytes",
-     .summary = "what Kafka's log cleaner leaves of those bytes at the end"}};
+     .summary = "what the log cleaner has left of those bytes at the end"}};
 
 static void note_leader(struct kafka_ledger *l, struct kafka_final_log *log,
                         const struct sim_told *told)
@@ -212,8 +212,8 @@ void kafka_ledger_observed(void *state, struct sim_checker *checker, uint32_t no
     if (!kafka_account(l, node) || !kafka_final_log(l, o->partition)) {
         return;
     }
-    if (o->what == KAFKA_SAW_KEY) {
-        kafka_key_observed(l, o);
+    if (o->what == KAFKA_SAW_CLEANING) {
+        kafka_cleaning_observed(l, o);
     } else {
         (o->what <= KAFKA_SAW_TRANSACTION ? kafka_writes_observed : kafka_reads_observed)(l, node,
                                                                                           o);

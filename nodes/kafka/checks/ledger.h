@@ -7,7 +7,7 @@
  *     final_logs.c       the logs at the end, and where each batch is in them
  *     ledger_writes.c    lost, duplicated and reordered records; torn and hanging transactions
  *     ledger_reads.c     owners of partitions, skipped records, lag
- *     cleaner.c          the size of compacted topics
+ *     cleaner.c          what compaction has removed
  *     history.c          the clients' view, for the checker of logs in sim/consistency/logs
  *     clients.c          the checks of producers, consumers and processors */
 #ifndef NODES_KAFKA_CHECKS_LEDGER_H
@@ -75,7 +75,7 @@ struct kafka_write {            /* A batch that a producer has sent. */
     uint64_t waited_ns; /* From the send() of its first record to `sent_ns`, */
     uint64_t spread_ns; /* and to the send() of its last. */
     int64_t offset;     /* As the producer was told; -1. */
-    int64_t found_at;   /* Of its first copy in the final log. */
+    int64_t found_at;   /* Of its first copy in the final log, or that was cleaned. */
     uint32_t partition, count, node, client;
     int32_t leader_epoch;    /* That acknowledged it, as the producer was told. */
     uint32_t next_in_bucket; /* Its row plus 1; 0: none. */
@@ -87,7 +87,8 @@ struct kafka_write {            /* A batch that a producer has sent. */
     bool kept;   /* Some broker has it, though the partition has no leader. */
     bool queued; /* It waits in a socket or the request queue of a broker. */
     bool renumbered;
-    bool deleted; /* By the retention of some broker. */
+    bool deleted; /* By the retention of some broker, or wholly and rightly by compaction. */
+    bool cleaned; /* The cleaner of some broker has removed records of it. */
 };
 
 struct kafka_read { /* Records of one batch that a poll has returned. */
@@ -136,7 +137,7 @@ struct kafka_final_log {   /* Of a partition. */
     int32_t unclean_epoch; /* and of one that was elected uncleanly; 0: none. */
     uint32_t min_isr;      /* The lowest at an acknowledgement; 0: unknown. */
     bool written;
-    uint8_t policy;        /* Whether it is compacted; see cleaner.c. */
+    bool cleaned;
     kafka_set skipped;     /* Replicas that retention has passed, so that they began a new log. */
     uint64_t skipped_ns;   /* When that last happened. */
     uint64_t forgotten_ns; /* One of them has led, and may not know the batches sent before this. */
@@ -182,8 +183,10 @@ enum kafka_key {
     KAFKA_KEY_NEWEST,
     KAFKA_KEY_POLLED_AT,
     KAFKA_KEY_SEEN_ORDER,
-    KAFKA_KEY_RECORD_KEY,
-    KAFKA_KEY_HOLDER
+    KAFKA_KEY_CLEANED,   /* By the number of a record: its key plus 1, */
+    KAFKA_KEY_PRESENT,   /* and whether a final log has it. */
+    KAFKA_KEY_FULL_SIZE, /* Of a cleaned batch. */
+    KAFKA_KEY_LATEST     /* By key: its last offset in the final log, plus 1. */
 };
 
 static inline uint64_t kafka_recall(const struct kafka_ledger *l, enum kafka_key key, uint32_t a,
@@ -233,7 +236,7 @@ const struct kafka_journal *kafka_final_journal(struct kafka_ledger *l, uint32_t
 
 struct kafka_write *kafka_write_of(struct kafka_ledger *l, uint32_t partition, uint64_t first_value,
                                    uint64_t created_ns);
-/* Was the batch acknowledged, and in the log until retention deleted it? */
+/* Was the batch acknowledged, and in the log until retention or compaction deleted it? */
 bool kafka_write_is_deleted(const struct kafka_final_log *log, const struct kafka_write *w);
 void kafka_writes_observed(struct kafka_ledger *l, uint32_t node,
                            const struct kafka_observation *o);
@@ -245,8 +248,16 @@ const char *kafka_order_reason(struct kafka_ledger *l, const struct kafka_write 
 const char *kafka_torn_reason(struct kafka_ledger *l, uint32_t node);
 void kafka_reads_observed(struct kafka_ledger *l, uint32_t node, const struct kafka_observation *o);
 void kafka_reads_judge(struct kafka_ledger *l);
-void kafka_key_observed(struct kafka_ledger *l, const struct kafka_observation *o);
-/* Of one replica of all compacted topics; SIM_UNMEASURED if there are none. Call it once. */
+void kafka_cleaning_observed(struct kafka_ledger *l, const struct kafka_observation *o);
+/* Has any broker's cleaner removed this record of a batch? */
+bool kafka_was_cleaned(const struct kafka_ledger *l, const struct kafka_write *w, uint32_t index);
+uint64_t kafka_cleaned_below(struct kafka_ledger *l, uint32_t partition, int64_t end);
+/* A final log has this copy of a batch with keys. */
+void kafka_keys_found(struct kafka_ledger *l, const struct kafka_write *w,
+                      const struct kafka_batch *batch);
+/* The records of a cleaned batch that are neither in the final log nor obsolete. */
+uint32_t kafka_records_missing(const struct kafka_ledger *l, const struct kafka_write *w);
+/* Of one replica of all compacted topics; SIM_UNMEASURED if there are none. */
 void kafka_cleaner_measure(struct kafka_ledger *l, uint64_t *written_bytes, uint64_t *kept_bytes);
 
 #endif

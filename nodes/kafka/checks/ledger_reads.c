@@ -327,11 +327,14 @@ static const char *skip_reason(const struct kafka_ledger *l, const struct kafka_
     return share->reason ? share->reason : l->damage;
 }
 
-static void judge_processing(struct kafka_ledger *l, const struct kafka_share *share, int64_t base,
-                             uint32_t count)
+static void judge_processing(struct kafka_ledger *l, const struct kafka_share *share,
+                             const struct kafka_write *w, int64_t base, uint32_t count)
 {
     for (int64_t offset = base > first_due(share) ? base : first_due(share);
          offset < base + count && offset < share->committed; offset++) {
+        if (kafka_was_cleaned(l, w, (uint32_t)(offset - base))) {
+            continue;
+        }
         kafka_judged(l, share->account, KAFKA_SKIPPED, 1);
         if (!(kafka_recall(l, KAFKA_KEY_DONE, share->partition, done_key(share, offset)) >>
                   offset % 32 &
@@ -355,14 +358,14 @@ static void judge_skips(struct kafka_ledger *l, const struct kafka_share *share,
 {
     for (const struct kafka_write *w = l->first_acked; log->start > 0 && w; w = w->next_acked) {
         if (w->partition == share->partition && was_readable_until_deleted(log, w)) {
-            judge_processing(l, share, w->offset, w->count);
+            judge_processing(l, share, w, w->offset, w->count);
         }
     }
     for (uint64_t number = log->begin; number < log->end; number++) {
         struct kafka_batch batch;
         const struct kafka_write *w = kafka_final_batch(l, share->partition, number, &batch);
         if (w && w->fate == KAFKA_FATE_COMMITTED) {
-            judge_processing(l, share, batch.base, batch.count);
+            judge_processing(l, share, w, batch.base, batch.count);
         }
     }
 }
@@ -390,18 +393,19 @@ static uint64_t first_unread_ns(struct kafka_ledger *l, const struct kafka_share
     return sent_ns;
 }
 
-/* The offsets below `end`, without the markers and aborted records that the log still has. */
+/* The offsets below `end`, without compacted records, and the markers and aborted records that the
+ * log still has. */
 static uint64_t records_below(struct kafka_ledger *l, uint32_t partition, int64_t end)
 {
     const struct kafka_final_log *log = kafka_final_log(l, partition);
-    int64_t count = end;
+    int64_t count = end - (int64_t)kafka_cleaned_below(l, partition, end);
     for (uint64_t number = log->begin; number < log->end; number++) {
         struct kafka_batch batch;
         const struct kafka_write *w = kafka_final_batch(l, partition, number, &batch);
         if (batch.base + batch.count > end) {
             break;
         }
-        count -= !w || w->fate == KAFKA_FATE_ABORTED ? batch.count : 0;
+        count -= !w || (w->fate == KAFKA_FATE_ABORTED && !w->cleaned) ? batch.count : 0;
     }
     return (uint64_t)count;
 }

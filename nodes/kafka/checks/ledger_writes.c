@@ -244,15 +244,15 @@ static const struct kafka_succession *leader_without(const struct kafka_final_lo
 
 bool kafka_write_is_deleted(const struct kafka_final_log *log, const struct kafka_write *w)
 {
-    return w->deleted && w->copies == 0 && w->offset >= 0 && w->offset < log->start &&
-           !leader_without(log, w);
+    return w->deleted && w->copies == 0 && w->offset >= 0 &&
+           (w->offset < log->start || w->cleaned) && !leader_without(log, w);
 }
 
 /* A batch is lost once it is acknowledged and a leader lacks it, in either order. */
 static void report_loss(struct kafka_ledger *l, const struct kafka_final_log *log,
-                        const struct kafka_write *w)
+                        const struct kafka_write *w, uint32_t count)
 {
-    struct kafka_finding *f = kafka_found(l, w->node, KAFKA_LOST, w->count, loss_reason(l, log, w),
+    struct kafka_finding *f = kafka_found(l, w->node, KAFKA_LOST, count, loss_reason(l, log, w),
                                           "the first was at offset %" PRId64 " of %s", w->offset,
                                           kafka_checked_name(l->checker, w->partition).text);
     const struct kafka_succession *s = f ? leader_without(log, w) : NULL;
@@ -268,18 +268,21 @@ static void report_loss(struct kafka_ledger *l, const struct kafka_final_log *lo
     f->moment = deposed ? (struct sim_moment){w->acked_ns, w->acked_event} : s->moment;
 }
 
-static void judge_presence(struct kafka_ledger *l, const struct kafka_write *w)
+static void judge_presence(struct kafka_ledger *l, struct kafka_write *w)
 {
     const struct kafka_final_log *log = kafka_final_log(l, w->partition);
-    const bool missing = w->copies == 0 && !w->kept;
+    const uint32_t missing = w->cleaned                   ? kafka_records_missing(l, w)
+                             : w->copies == 0 && !w->kept ? w->count
+                                                          : 0;
+    w->deleted = w->deleted || (w->cleaned && w->copies == 0 && missing == 0);
     if (w->traits & KAFKA_TRAIT_ACKS_0) {
         const bool in_flight = w->queued || sim_checker_now_ns(l->checker) - w->sent_ns < SIM_S;
-        kafka_account(l, w->node)->sent_lost += missing && !in_flight && !w->deleted ? w->count : 0;
+        kafka_account(l, w->node)->sent_lost += !in_flight && !w->deleted ? missing : 0;
     } else if (w->done) {
         kafka_judged(l, w->node, KAFKA_LOST, w->count);
         if (missing && !kafka_write_is_deleted(log, w)) {
-            report_loss(l, log, w);
-            sim_checker_mark_lost(l->checker, w->node, w->acked_ns, w->count);
+            report_loss(l, log, w, missing);
+            sim_checker_mark_lost(l->checker, w->node, w->acked_ns, missing);
         }
     }
     kafka_judged(l, w->node, KAFKA_DUPLICATED, w->copies > 0 ? w->count : 0);
@@ -374,7 +377,7 @@ void kafka_writes_judge(struct kafka_ledger *l)
         l->damage = kafka_final_log(l, partition)->unclean_epoch > 0 ? UNCLEAN : l->damage;
     }
     for (uint32_t i = 0; i < l->writes.count; i++) {
-        const struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
+        struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
         judge_presence(l, w);
         if (w->done && w->copies > 0 && !(w->traits & KAFKA_TRAIT_SPLIT_OFF)) {
             judge_order(l, w, i);

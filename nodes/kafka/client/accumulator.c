@@ -37,6 +37,7 @@ static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env 
     if (batch) {
         const uint64_t now_ns = sim_monotonic_ns(env);
         p->spare = batch->next;
+        sim_release(env, batch->keys);
         *batch = (struct kafka_pending){.partition = partition,
                                         .capacity = batch->capacity,
                                         .values = batch->values,
@@ -168,6 +169,13 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint32_t
     if (!batch || !node_grow(env, &batch->values, &batch->capacity, batch->count, 8)) {
         return false;
     }
+    if (batch->keys ||
+        (batch->count == 0 && key != KAFKA_NO_KEY && p->routes.known[topic].wants_keys)) {
+        if (!node_grow(env, &batch->keys, &batch->key_capacity, batch->count, 8)) {
+            return false;
+        }
+        sim_put64(batch->keys + 8 * (size_t)batch->count, key);
+    }
     sim_put64(batch->values + 8 * (size_t)batch->count++, value);
     if (size_bytes >= setting(p, env, KAFKA_PRODUCER_BATCH_SIZE)) {
         close_batch(p, env, batch);
@@ -183,13 +191,6 @@ bool kafka_producer_send(struct kafka_producer *p, struct sim_env *env, uint32_t
         reject(p, env, batch, too_large);
     } else if (key == KAFKA_NO_KEY) {
         kafka_producer_stick(p, topic, batch, size_bytes);
-    } else {
-        sim_observe(env, p->routes.connections.brokers,
-                    &(struct kafka_observation){
-                        .what = KAFKA_SAW_KEY,
-                        .partition = kafka_partition_at(&p->routes.topics, partition),
-                        .first_value = value,
-                        .key = key});
     }
     return true;
 }
@@ -211,7 +212,10 @@ void kafka_producer_split(struct kafka_producer *p, struct sim_env *env,
     rest->values = values;
     rest->reserved_bytes = 0;
     rest->count -= kept;
-    rest->capacity = rest->count;
+    rest->capacity = rest->key_capacity = rest->count;
+    if (batch->keys) {
+        rest->keys = kafka_message_copy(env, batch->keys + 8 * (size_t)kept, 8 * rest->count).bytes;
+    }
     rest->size_bytes -= batch->size_bytes;
     rest->sequence += rest->sequence < 0 ? 0 : (int32_t)kept;
     p->lanes[batch->partition].last = rest->next ? p->lanes[batch->partition].last : rest;

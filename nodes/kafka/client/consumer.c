@@ -90,20 +90,24 @@ struct kafka_out kafka_consumer_offsets(const struct kafka_consumer *c, struct s
 
 /* ---- Polls --------------------------------------------------------------------------------- */
 
-/* At most `most` records of a batch, from the position on. */
+/* At most `most` records of a batch, from the position on and without a gap. */
 static struct kafka_record_batch hand_out(struct kafka_consumer *c, struct sim_env *env,
                                           const struct kafka_batch *batch, uint32_t most)
 {
     struct kafka_position *position = &c->positions[c->cursor];
     const uint32_t index = (uint32_t)(position->offset - batch->base);
-    const struct kafka_record_batch records = {
-        .partition = kafka_partition_at(&c->routes.topics, c->cursor),
-        .offset = position->offset,
-        .count = batch->count - index < most ? batch->count - index : most,
-        .value_bytes = batch->value_bytes,
-        .values = batch->values + 8 * (size_t)index,
-        .poll = c->poll_count,
-        .created_ns = batch->created_ns};
+    uint32_t count = 1;
+    while (count < most && index + count < batch->count && kafka_batch_has(batch, index + count)) {
+        count++;
+    }
+    const struct kafka_record_batch records = {.partition =
+                                                   kafka_partition_at(&c->routes.topics, c->cursor),
+                                               .offset = position->offset,
+                                               .count = count,
+                                               .value_bytes = batch->value_bytes,
+                                               .values = batch->values + 8 * (size_t)index,
+                                               .poll = c->poll_count,
+                                               .created_ns = batch->created_ns};
     const uint32_t traits =
         (position->continues ? KAFKA_TRAIT_CONTINUES : 0u) |
         (c->commits_first || commits_by_timer(c, env) ? KAFKA_TRAIT_COMMITS_FIRST : 0u) |
@@ -139,12 +143,16 @@ static bool take_records(struct kafka_consumer *c, struct sim_env *env, uint32_t
         }
         const int64_t end = batch.base + batch.count;
         position->epoch = batch.epoch;
-        if (batch.flags & KAFKA_BATCH_CONTROL) {
+        /* There are gaps where transactions were aborted, and after compaction. */
+        int64_t next = batch.base > position->offset ? batch.base : position->offset;
+        while (next < end && !kafka_batch_has(&batch, (uint32_t)(next - batch.base))) {
+            next++;
+        }
+        if ((batch.flags & KAFKA_BATCH_CONTROL) || (next == end && position->offset < end)) {
             position->offset = end;
             kafka_consumer_moved(c, env, c->cursor);
         } else if (position->offset < end) {
-            /* There are gaps where transactions were aborted. */
-            position->offset = batch.base > position->offset ? batch.base : position->offset;
+            position->offset = next;
             *records = hand_out(c, env, &batch, most);
             position->left = position->offset < end ? before : position->left;
             return true;

@@ -29,6 +29,8 @@ struct kafka_pending { /* A batch that waits or is in flight. */
     uint64_t spread_ns;  /* From its first record to its last. */
     uint64_t due_ns;     /* When to send it. */
     uint8_t *values;
+    uint8_t *keys; /* NULL unless its topic is compacted. */
+    uint32_t key_capacity;
     int32_t error;
     struct kafka_route route; /* Of the last attempt. */
     int64_t offset;

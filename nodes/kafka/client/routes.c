@@ -124,13 +124,15 @@ static bool take_leaders(struct kafka_routes *routes, struct sim_env *env, uint3
     bool complete = true;
     for (uint32_t number = 0; node_left(in) >= 16; number++) {
         const uint32_t partition = (uint32_t)kafka_take32(in);
-        const uint32_t first = (uint32_t)kafka_take32(in);
+        const int32_t span = kafka_take32(in);
+        const uint32_t first = (uint32_t)(span & ~KAFKA_WANTS_KEYS);
         const int32_t leader = kafka_take32(in);
         const int32_t epoch = kafka_take32(in);
         if (number == routes->known[topic].partitions &&
             !add_partition(routes, env, topic, partition, first)) {
             return false;
         }
+        routes->known[topic].wants_keys = span & KAFKA_WANTS_KEYS;
         struct kafka_route *route = &routes->list[kafka_routes_index(routes, topic, number)];
         /* Some brokers have older metadata (KAFKA-7738). */
         if (epoch >= route->epoch && leader < (int32_t)routes->connections.count) {

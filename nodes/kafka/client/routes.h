@@ -31,6 +31,7 @@ struct kafka_routes {
     uint32_t topic_count; /* Known so far, in the order of the setting. */
     struct kafka_route_topic {
         uint32_t id, partitions;
+        bool wants_keys;
     } known[KAFKA_CLIENT_TOPICS];
     uint32_t previous_count; /* `count` before the last answer. */
 };

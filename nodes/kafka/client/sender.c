@@ -61,7 +61,8 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
     }
     const struct kafka_batch sent = {
         .count = batch->count,
-        .flags = p->transactional ? KAFKA_BATCH_TRANSACTIONAL : 0,
+        .flags = (p->transactional ? KAFKA_BATCH_TRANSACTIONAL : 0u) |
+                 (batch->keys ? KAFKA_BATCH_KEYED : 0u),
         .producer = kafka_has_bug(p->bugs, KAFKA_M51_IDEMPOTENCE_SILENTLY_OFF) && !p->transactional
                         ? -1
                         : p->id,
@@ -69,7 +70,8 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
         .sequence = batch->sequence,
         .created_ns = batch->stamp_ns,
         .value_bytes = batch->size_bytes / batch->count,
-        .values = batch->values};
+        .values = batch->values,
+        .keys = batch->keys};
     kafka_put32(out, (int32_t)kafka_partition_at(&p->routes.topics, batch->partition));
     kafka_batch_write(out, &sent);
 }
@@ -130,7 +132,9 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
         const struct kafka_route *route = &p->routes.list[i];
         struct kafka_pending *batch =
             route->leader == (int32_t)broker ? ready_batch(p, env, i, now_ns, next_ns) : NULL;
-        if (!batch || out.capacity - out.size < 4 + kafka_batch_bytes(batch->count)) {
+        if (!batch || out.capacity - out.size <
+                          4 + kafka_batch_bytes(&(struct kafka_batch){.count = batch->count,
+                                                                      .keys = batch->keys})) {
             more = more || batch;
             continue;
         }

@@ -9,8 +9,9 @@
  * created_ns, which together identify one. */
 enum kafka_observed {
     KAFKA_SAW_DELETION, /* By brokers. batch: retention has deleted a copy. */
+    KAFKA_SAW_CLEANING, /* By brokers. batch, offset, state, size in `count`; index and key of a
+                           removed record. */
     /* By producers, all with `client`: */
-    KAFKA_SAW_KEY,         /* A send() with a key: partition, first_value, key. */
     KAFKA_SAW_BATCH,       /* The send() of its first record: partition. */
     KAFKA_SAW_SEND,        /* The first attempt: batch, count, traits, waited_ns, spread_ns. */
     KAFKA_SAW_RESULT,      /* batch, count, error, offset, broker, leader_epoch, waited_ns */

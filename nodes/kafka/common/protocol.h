@@ -59,4 +59,7 @@ extern const struct sim_protocol kafka_protocol;
 /* Send `out`, which must not be full, with its padding. */
 void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out);
 
+/* In a MetadataResponse: the topic is compacted. Only then do batches carry their keys. */
+#define KAFKA_WANTS_KEYS (1 << 30)
+
 #endif

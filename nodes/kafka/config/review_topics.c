@@ -167,9 +167,10 @@ static void review_size(const struct cluster *c, struct sim_review *review)
 }
 
 /* Configs that do less than their names say. `warned` has a bit for each warning given so far. */
-static void warn_of_configs(const struct cluster *c, const struct kafka_topic *topic,
+static void warn_of_configs(const struct cluster *c, const struct kafka_topic_order *order,
                             uint32_t *warned, struct sim_review *review)
 {
+    const struct kafka_topic *topic = &order->topic;
     const struct sim_value *own = c->controller->settings;
     const bool old_kraft =
         c->controller->kind != &kafka_broker_kind &&
@@ -188,9 +189,9 @@ static void warn_of_configs(const struct cluster *c, const struct kafka_topic *t
              kafka_topic_get(topic, KAFKA_CONFIG_UNCLEAN, own[KAFKA_CONTROLLER_UNCLEAN].low),
          "unclean.leader.election.enable",
          "before Kafka 3.9, a KRaft controller ignores this setting"},
-        {kafka_topic_get(topic, KAFKA_CONFIG_COMPACT, false), "topics",
-         "compacted_bytes is what Kafka keeps of a compacted topic, but the model's disks, "
-         "consumers and new replicas get every record"},
+        {order->alters && kafka_topic_get(topic, KAFKA_CONFIG_COMPACT, false), "topics",
+         "the model compacts only records whose producer has had metadata since the topic became "
+         "compacted; Kafka also compacts older ones"},
     };
     for (uint32_t i = 0; i < sizeof warnings / sizeof *warnings; i++) {
         if (warnings[i].applies && !(*warned >> i & 1)) {
@@ -260,7 +261,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
         struct kafka_topic_order order;
         while (kafka_topic_next(&reader, &order)) {
             review_order(&c, &order, step, review);
-            warn_of_configs(&c, &order.topic, &warned, review);
+            warn_of_configs(&c, &order, &warned, review);
             partitions += order.alters ? 0 : order.topic.partitions;
         }
         if (reader.error[0]) {

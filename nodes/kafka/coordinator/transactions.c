@@ -95,7 +95,7 @@ static void send_marker(const struct kafka_context *x, const struct kafka_txn *t
                                        .producer_epoch = t->now.epoch,
                                        .sequence = kafka_journal_replica(x)->leader_epoch,
                                        .values = value};
-    struct kafka_out out = kafka_message_new(x->env, 28 + kafka_batch_bytes(1));
+    struct kafka_out out = kafka_message_new(x->env, 28 + KAFKA_BATCH_HEADER + 8);
     sim_put64(value, t->now.state == KAFKA_TXN_PREPARE_COMMIT);
     kafka_put32(&out, t->number);
     kafka_put32(&out, -1);

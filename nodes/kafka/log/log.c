@@ -88,7 +88,9 @@ uint64_t kafka_log_find(const struct kafka_log *log, const struct sim_env *env, 
             high = middle;
         }
     }
-    return low;
+    const bool in_gap = log->has_keys && kafka_log_batch(log, env, low, &batch) &&
+                        batch.base + batch.count <= offset;
+    return low + in_gap;
 }
 
 /* ---- Transactions -------------------------------------------------------------------------- */
@@ -111,7 +113,7 @@ static __attribute__((noinline)) void take_marker(struct kafka_log *log, struct 
     (void)kafka_sequence_mark(s, batch->producer_epoch, batch->sequence, 1);
 }
 
-static bool is_aborted(const struct kafka_log *log, const struct kafka_batch *batch)
+bool kafka_log_is_aborted(const struct kafka_log *log, const struct kafka_batch *batch)
 {
     if (!(batch->flags & KAFKA_BATCH_TRANSACTIONAL) || (batch->flags & KAFKA_BATCH_CONTROL)) {
         return false;
@@ -154,21 +156,22 @@ static void remember_producer(struct kafka_log *log, struct sim_env *env,
 enum sim_status kafka_log_append(struct kafka_log *log, struct sim_env *env,
                                  const struct kafka_batch *batch)
 {
-    uint8_t bytes[KAFKA_BATCH_HEADER + 8 * KAFKA_BATCH_RECORDS];
-    const uint32_t size_bytes = kafka_batch_bytes(batch->count);
+    uint8_t bytes[KAFKA_BATCH_BYTES_MAX];
+    const uint32_t size_bytes = kafka_batch_bytes(batch);
     const uint32_t real_bytes = kafka_batch_size(batch);
-    assert(batch->base == log->leo);
+    assert(kafka_batch_follows(batch, log->leo));
     assert(size_bytes <= sizeof bytes);
     if (!batch->encoded) {
         kafka_batch_write(&(struct kafka_out){.bytes = bytes, .capacity = sizeof bytes}, batch);
     }
     const enum sim_status status = sim_disk_write_padded(
         env, log->file, sim_disk_end(env, log->file), batch->encoded ? batch->encoded : bytes,
-        size_bytes, real_bytes - size_bytes,
+        size_bytes, real_bytes > size_bytes ? real_bytes - size_bytes : 0,
         (struct sim_label){(uint64_t)batch->epoch, (uint64_t)batch->base});
     if (status == SIM_OK) {
         assign_epoch(log, env, batch->epoch, batch->base);
-        log->leo += batch->count;
+        log->leo = batch->base + batch->count;
+        log->has_keys |= (batch->flags & (KAFKA_BATCH_KEYED | KAFKA_BATCH_CLEANED)) != 0;
         log->size_bytes += real_bytes;
         remember_producer(log, env, batch);
     }
@@ -228,6 +231,11 @@ void kafka_log_raise_start(struct kafka_log *log, struct sim_env *env, int64_t s
     save_checkpoint(log, env);
 }
 
+void kafka_log_cleaned(struct kafka_log *log, const struct sim_env *env)
+{
+    log->size_bytes = size_between(log, env, log->start, log->leo);
+}
+
 void kafka_log_discard(const struct kafka_log *log, struct sim_env *env, int64_t offset)
 {
     sim_disk_discard(env, log->file,
@@ -244,6 +252,11 @@ void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offs
         const uint64_t first = kafka_log_find(log, env, offset);
         log->size_bytes -= size_between(log, env, offset, log->leo);
         log->leo = kafka_log_batch(log, env, first, &batch) ? batch.base : log->start;
+        if (log->has_keys) { /* A log does not end in a gap. */
+            log->leo = kafka_log_batch(log, env, first - 1, &batch) ? batch.base + batch.count
+                                                                    : log->start;
+            offset = log->leo;
+        }
         sim_disk_truncate(env, log->file, first);
         rebuild_producers(log, env);
     }
@@ -280,7 +293,7 @@ __attribute__((flatten)) void kafka_log_read(const struct kafka_log *log, struct
         }
         struct kafka_batch batch;
         kafka_batch_view(bytes, &batch);
-        if (committed && is_aborted(log, &batch)) {
+        if (committed && kafka_log_is_aborted(log, &batch)) {
             continue;
         }
         const uint32_t real_bytes = kafka_batch_size(&batch);
@@ -289,7 +302,7 @@ __attribute__((flatten)) void kafka_log_read(const struct kafka_log *log, struct
         }
         read_bytes += real_bytes;
         kafka_put_bytes(out, bytes, size_bytes);
-        out->padding += real_bytes - size_bytes;
+        out->padding += real_bytes > size_bytes ? real_bytes - size_bytes : 0;
     }
 }
 
@@ -323,19 +336,20 @@ void kafka_log_load(struct kafka_log *log, struct sim_env *env, uint32_t file)
     load_checkpoint(log, env);
     for (uint64_t i = begin; i < sim_disk_end(env, file); i++) {
         struct kafka_batch batch;
-        if (!read_verified(env, file, i, &batch) || (i > begin && batch.base != log->leo)) {
+        if (!read_verified(env, file, i, &batch) ||
+            (i > begin && !kafka_batch_follows(&batch, log->leo))) {
             sim_disk_truncate(env, file, i);
             break;
         }
-        if (i == begin) {
-            log->leo = batch.base;
+        if (i == begin && !(batch.flags & KAFKA_BATCH_CLEANED)) {
             log->start = log->start > batch.base ? log->start : batch.base;
         }
         /* The checkpoint may be older or newer than the log's end. */
         if (batch.base >= log->start && kafka_epochs_at(&log->epochs, batch.base) != batch.epoch) {
             kafka_epochs_assign(&log->epochs, env, batch.epoch, batch.base);
         }
-        log->leo += batch.count;
+        log->leo = batch.base + batch.count;
+        log->has_keys |= (batch.flags & (KAFKA_BATCH_KEYED | KAFKA_BATCH_CLEANED)) != 0;
         log->size_bytes += log->leo > log->start ? kafka_batch_size(&batch) : 0;
     }
     if (log->leo < log->start) {

@@ -24,6 +24,7 @@ struct kafka_log {
     int64_t leo;                  /* Log end offset. */
     uint64_t size_bytes;          /* The real size of the batches from `start` on. */
     enum sim_status checkpointed; /* The result of the last write of the checkpoint. */
+    bool has_keys;                /* It is, or was, of a compacted topic. */
     struct kafka_epochs epochs;
     struct kafka_sequences producers;
     struct kafka_sequences snapshot; /* Of the producers, as they were at `start`. */
@@ -42,7 +43,8 @@ bool kafka_log_is_intact(const struct sim_env *env, uint32_t file);
 /* Load the log from the disk, up to the first torn or corrupt batch. */
 void kafka_log_load(struct kafka_log *log, struct sim_env *env, uint32_t file);
 
-/* Append a batch whose base is the log's end. SIM_EIO, SIM_ENOSPC: nothing has changed. */
+/* Append a batch at the log's end, or a cleaned one beyond. SIM_EIO, SIM_ENOSPC: nothing has
+ * changed. */
 SIM_NODISCARD enum sim_status kafka_log_append(struct kafka_log *log, struct sim_env *env,
                                                const struct kafka_batch *batch);
 /* An epoch begins at the log's end, with or without records. */
@@ -53,6 +55,8 @@ void kafka_log_truncate(struct kafka_log *log, struct sim_env *env, int64_t offs
 void kafka_log_raise_start(struct kafka_log *log, struct sim_env *env, int64_t start);
 /* Remove the batches below `offset` from the disk, but none from the log start offset on. */
 void kafka_log_discard(const struct kafka_log *log, struct sim_env *env, int64_t offset);
+/* The cleaner has replaced batches on the disk. */
+void kafka_log_cleaned(struct kafka_log *log, const struct sim_env *env);
 /* Drop everything and continue at `offset`. */
 void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t offset);
 
@@ -61,6 +65,7 @@ void kafka_log_restart_at(struct kafka_log *log, struct sim_env *env, int64_t of
  * leave out aborted records. */
 void kafka_log_read(const struct kafka_log *log, struct sim_env *env, int64_t offset, int64_t end,
                     uint32_t max_bytes, bool committed, struct kafka_out *out);
+bool kafka_log_is_aborted(const struct kafka_log *log, const struct kafka_batch *batch);
 /* The last stable offset: every transaction below it has ended, with its marker committed. */
 int64_t kafka_log_stable(const struct kafka_log *log);
 /* The number of the batch that has `offset`, or of the first one after it. */

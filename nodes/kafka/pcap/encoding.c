@@ -72,7 +72,7 @@ void encode_batch_header(struct encoding *out, const struct kafka_batch *batch)
     encode_int(out, batch->producer, 8);
     encode_int(out, batch->producer < 0 ? -1 : batch->producer_epoch, 2);
     encode_int(out, batch->producer < 0 || control ? -1 : batch->sequence, 4);
-    encode_int(out, batch->count, 4);
+    encode_int(out, kafka_batch_records(batch), 4);
 }
 
 static void encode_fields(struct encoding *out, uint32_t index, const struct encoded_record *record)
@@ -122,11 +122,12 @@ static void encode_marker(struct encoding *out, const struct kafka_batch *batch)
 static void encode_word(struct encoding *out, const struct kafka_batch *batch, uint32_t index)
 {
     uint8_t word[8];
+    const uint8_t *key = batch->keys ? batch->keys + 8 * (size_t)index : NULL;
     const uint32_t size = batch->value_bytes ? batch->value_bytes : sizeof word;
     const uint32_t kept = size < sizeof word ? size : sizeof word;
     encode_int_at(&(struct encoding){.bytes = word}, 0, (int64_t)kafka_batch_value(batch, index),
                   kept);
-    encode_record(out, index, &(struct encoded_record){NULL, 0, word, kept, size - kept});
+    encode_record(out, index, &(struct encoded_record){key, key ? 8 : 0, word, kept, size - kept});
 }
 
 void encode_batch(struct encoding *out, const struct kafka_batch *batch)
@@ -136,7 +137,7 @@ void encode_batch(struct encoding *out, const struct kafka_batch *batch)
     for (uint32_t i = 0; i < batch->count; i++) {
         if (batch->flags & KAFKA_BATCH_CONTROL) {
             encode_marker(out, batch);
-        } else {
+        } else if (kafka_batch_has(batch, i)) {
             encode_word(out, batch, i);
         }
     }

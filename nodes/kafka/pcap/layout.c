@@ -63,7 +63,7 @@ static uint32_t read_batch(struct capture_row *row, struct node_in in)
     (void)add_field(row, "producer_epoch", batch.producer_epoch);
     (void)add_field(row, "sequence", batch.sequence);
     (void)add_field(row, "first_value", (int64_t)kafka_batch_value(&batch, 0));
-    return kafka_batch_bytes(batch.count);
+    return kafka_batch_bytes(&batch);
 }
 
 static void read_field(struct capture_row *row, const struct capture_word *word, struct node_in *in)

@@ -77,13 +77,23 @@ static bool open_replica(struct replica *r, struct sim_env *env, uint32_t number
            env->kind->logs->view(env->state, number, &r->view);
 }
 
+#define COMPACTED UINT64_MAX /* A fingerprint. */
+
 /* Identifies an entry; 0 if the log lacks it. */
 static uint64_t fingerprint(struct replica *r, uint64_t index)
 {
     struct sim_entry_id id = {0, 0};
     const bool has = index >= r->view.first && index < r->view.end &&
                      r->env->kind->logs->entry(r->env->state, r->env, r->log, index, &id);
+    if (has && id.term == SIM_TERM_COMPACTED) {
+        return COMPACTED;
+    }
     return has ? ((id.digest + id.term * UINT64_C(0x9e3779b97f4a7c15)) & INT64_MAX) + 1 : 0;
+}
+
+static bool differ(uint64_t a, uint64_t b)
+{
+    return a != b && (!a || !b || (a != COMPACTED && b != COMPACTED));
 }
 
 static uint64_t incarnation(const struct replica *r)
@@ -129,7 +139,7 @@ static void check_matching(struct sim_checker *checker, struct replica *r, uint6
     for (uint64_t end = r->view.end; end > first && count-- > 0; end--) {
         const uint64_t own = fingerprint(r, end - 1);
         sim_checker_exercise(checker);
-        if (!own || own != fingerprint(&leader, end - 1)) {
+        if (!own || differ(own, fingerprint(&leader, end - 1))) {
             VIOLATE(checker, r, "follows %s, but their logs differ at position %" PRIu64,
                     sim_checker_name(checker, r->view.leader), end - 1);
             return;
@@ -145,13 +155,13 @@ static void check_commit_kept(struct sim_checker *checker, struct replica *r)
         const uint64_t known = get(r, ENTRY, i);
         const uint64_t own = fingerprint(r, i);
         sim_checker_exercise(checker);
-        if (known && known != own) {
+        if (known && differ(known, own)) {
             VIOLATE(checker, r,
                     "commits an entry at position %" PRIu64
                     ", where a different entry was already committed",
                     i);
         }
-        put(r, ENTRY, i, own);
+        put(r, ENTRY, i, own == COMPACTED ? known : own);
     }
     put(r, COMPARED, incarnation(r), r->view.commit);
 }
@@ -165,7 +175,8 @@ static void check_leader_complete(struct sim_checker *checker, struct replica *r
     /* A node with old metadata may still lead in an epoch that is over. */
     const bool lacks =
         v->epoch >= newest && end > v->first &&
-        (ghost->is_deleted ? v->end < end : fingerprint(r, end - 1) != ghost->committed_entry);
+        (ghost->is_deleted ? v->end < end
+                           : differ(fingerprint(r, end - 1), ghost->committed_entry));
     ghost->is_deleted |= v->epoch >= newest && end <= v->first;
     const bool waived = v->epoch > newest && v->unclean;
     if (v->epoch > newest) {

@@ -33,6 +33,9 @@ struct sim_log_view {
     uint64_t commit; /* The entries below it are committed. */
 };
 
+/* The term of an entry that compaction has removed from within a log. It matches any other. */
+#define SIM_TERM_COMPACTED UINT64_MAX
+
 struct sim_logs {
     /* For messages: "log". If the kind draws partitions, log i has the name of partition i. */
     const char *noun;
