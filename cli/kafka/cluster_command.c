@@ -132,6 +132,10 @@ static void print_summary(const struct cluster *c)
            SIM_PLURAL(c->partition_count), c->topic_count, SIM_PLURAL(c->topic_count),
            c->broker_count, SIM_PLURAL(c->broker_count),
            kafka_versions[cluster_controller(c)->settings[KAFKA_SET_VERSION].low]);
+    if (cluster_release_of(c) > kafka_release(c->version)) {
+        printf(" (standing in for %u.%u)", cluster_release_of(c) / 100,
+               cluster_release_of(c) % 100);
+    }
     if (counts[CLUSTER_SERVES] < c->partition_count) {
         printf("; at present %u have no leader, and %u refuse writes", counts[CLUSTER_OFFLINE],
                counts[CLUSTER_REFUSES]);
@@ -173,9 +177,10 @@ static void print_reservations(const struct cluster *c)
     const int fatal = fatal_for_groups(c);
     if (fatal > 0) {
         printf(
-            "\nThe topic __consumer_offsets is not among these, so it was not judged. With "
-            "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups.\n",
-            (int)replicas, fatal, SIM_PLURAL(fatal));
+            "\nThe import did not list __consumer_offsets, so the results leave it out. With "
+            "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups%s.\n",
+            (int)replicas, fatal, SIM_PLURAL(fatal),
+            fatal == 1 ? ": it has no replica to spare" : "");
     }
     cluster_print_assumptions(
         "\nThese results are not an all-clear until you have checked what the import assumed:",
@@ -427,16 +432,17 @@ static int examine(int argc, char **argv, bool plans)
     } else if (good) {
         cluster_what_if(&c, all, &findings);
     }
-    if (good && fatal_for_groups(&c) == 1) {
+    if (good && !json) {
+        cluster_print_assumptions("\nThe figures of the steps rest on these assumptions:",
+                                  *findings.assumptions ? findings.assumptions : NULL);
+        print_reservations(&c);
+    }
+    if (good && fatal_for_groups(&c) == 1) { /* print_reservations() says so in its own words. */
         SIM_APPEND(findings.assumptions, "No consumer group is assumed to run, because "
                                          "__consumer_offsets has no replica to spare.\n");
     }
     if (good && json) {
         good = print_json(&c, &findings);
-    } else if (good) {
-        cluster_print_assumptions("\nThe results rest on these assumptions:",
-                                  *findings.assumptions ? findings.assumptions : NULL);
-        print_reservations(&c);
     }
     const int code = good ? apply_gates(&c, &findings, gates) : EXIT_INPUT;
     cJSON_Delete(findings.json);

@@ -337,12 +337,12 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
                                                     "{'at': '16s', 'crash': 'b4', 'for': '1s'}, "
                                                     "{'at': '32s', 'join': 'r'}]",
          "expect={'r.processed': '20..25', 'acked_lost': 0, 'reassigning_partitions': 0}"},
-        /* The survivor has only the first records. b1 has removed most of the others. */
+        /* The survivor has the first 3 s. b1 has removed most of the others. */
         {"title=removed records are lost with the last record of their key", FEW_KEYS, "checks=[]",
          BROKER "unclean.leader.election.enable=true",
-         "faults=[{'at': '4s', 'kill': ['b2', 'b3']}, {'at': '20s', 'kill': 'b1'}, {'at': '21s', "
+         "faults=[{'at': '3s', 'kill': ['b2', 'b3']}, {'at': '20s', 'kill': 'b1'}, {'at': '21s', "
          "'restart': 'b2'}]",
-         "expect={'acked_kept': 'violated', 'acked_lost': '200..450', 'as_documented': 'holds'}"},
+         "expect={'acked_kept': 'violated', 'acked_lost': '195..215', 'as_documented': 'holds'}"},
         {"title=but none that is younger than the least lag",
          COMPACTED("--config min.compaction.lag.ms=20000"),
          "expect={'compacted_bytes': '2000000..2200000'}"},
@@ -391,6 +391,11 @@ Test(kafka_brokers, settings_and_commands_have_their_effects)
          "expect={'ack_gap': '21s..23s'}"},
         {"title=and so does the recovery of its logs", ALONE_KILLED, BROKER "jvm.start.time=20s",
          BROKER "log.recovery.rate=2000", "expect={'ack_gap': '27s..30s'}"},
+        {"title=also if an earlier shutdown was clean", TOPIC, BROKER "log.recovery.rate=2000",
+         "duration=90s",
+         "faults=[{'at': '5s', 'command': {'of': 'b1', 'name': 'controlled_shutdown'}}, "
+         "{'at': '10s', 'restart': 'b1'}, {'at': '30s', 'kill': 'b1', 'for': '1s'}]",
+         "expect={'ack_gap': '>= 20s'}"},
         {"title=a timeout opens a new connection, which does not wait for TCP's backoff",
          "duration=130s", "faults=[{'at': '9s', 'isolate': 'p', 'for': '56s'}]",
          "expect={'ack_gap': '55s..58s'}"},

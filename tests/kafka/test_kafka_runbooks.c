@@ -183,6 +183,28 @@ Test(kafka_runbooks, names_the_cause_and_the_remedy_of_a_bad_step)
     EXPECT_EXIT(2, "kafka import " K33 "log-dirs.txt --out $D/d.json", "--log-dirs takes");
 }
 
+Test(kafka_runbooks, refuses_a_downgrade_between_releases_with_the_same_rules)
+{
+    import_two_topics("3.8");
+    write_file("steps", "upgrade 3.7\n");
+    EXPECT_EXIT(2, PLAN, "runs Kafka 3.8 with KRaft; a downgrade");
+    write_file("steps", "upgrade 3.8\n");
+    EXPECT_EXIT(0, PLAN, "already runs this release", "(standing in for 3.8)");
+    import_two_topics("3.3");
+    write_file("steps", "upgrade 3.5\nupgrade 3.4\n");
+    EXPECT_EXIT(2, PLAN, ":2: the cluster runs Kafka 3.5");
+}
+
+Test(kafka_runbooks, a_run_of_an_import_warns_that_its_logs_start_empty)
+{
+    EXPECT_EXIT(0, "kafka import " K33 "topics.txt " K33 "groups.txt --out $D/c.json", "Wrote");
+#define RUN "$FALLACY run $D/c.json --set duration=2s "
+#define KILL "--set 'faults=[{\"at\": \"1s\", \"kill\": \"broker1\"}]' "
+    shell(RUN KILL "2>&1 | grep -q 'coordinator.load.time: a new coordinator'");
+    shell(RUN KILL "2>&1 | grep -q 'jvm.start.time: the run starts with empty logs'");
+    shell("! " RUN "2>&1 | grep -q 'empty'");
+}
+
 Test(kafka_runbooks, gives_no_all_clear_for_a_harmful_or_unknown_setting)
 {
     import_two_topics("4.1");

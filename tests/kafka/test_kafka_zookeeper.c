@@ -79,6 +79,18 @@ Test(kafka_zookeeper, restores_preferred_leaders_only_above_the_imbalance_thresh
         SETS(IMBALANCED, "nodes[1].config.leader.imbalance.per.broker.percentage=100"));
 }
 
+/* The only replica has about 1.5 kB, and its old session is over when it restarts. */
+Test(kafka_zookeeper, registers_only_after_it_has_recovered_its_logs)
+{
+#define KILLED                                                                                     \
+    "nodes[1].config.topics=--topic orders --replica-assignment 2", "duration=60s",                \
+        "faults=[{\"at\": \"10s\", \"kill\": \"broker2\", \"for\": \"30s\"}]", "checks=[]",        \
+        "expect={\"writable\": \"holds\"}", "expect_over_seeds={}"
+    const char *file = "scenarios/kafka/K26_leader_killed_with_zookeeper.json";
+    expect_violation(NULL, 2, file, SETS(KILLED));
+    expect_violation("writable", 2, file, SETS(KILLED, "nodes[1].config.log.recovery.rate=20"));
+}
+
 Test(kafka_zookeeper, refuses_settings_that_cannot_work)
 {
     static const char *const cases[][2] = {

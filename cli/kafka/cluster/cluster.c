@@ -178,6 +178,18 @@ void cluster_write_lagging(FILE *text, const struct cluster *c, const struct clu
     }
 }
 
+uint32_t cluster_release_of(const struct cluster *c)
+{
+    const struct sim_value *settings = cluster_controller(c)->settings;
+    const uint32_t profile = kafka_release(settings[KAFKA_SET_VERSION].low);
+    const uint32_t real = (uint32_t)settings[KAFKA_IMPORTED_RELEASE].low;
+    const int64_t next = settings[KAFKA_SET_VERSION].low + 1;
+    /* --set may have chosen an older profile than the import. */
+    const bool is_older =
+        kafka_versions[next] && kafka_release(next) > profile && kafka_release(next) <= real;
+    return real > profile && !is_older ? real : profile;
+}
+
 void cluster_print_assumptions(const char *title, const char *text)
 {
     if (text) {

@@ -124,6 +124,8 @@ void cluster_write_lagging(FILE *text, const struct cluster *c, const struct clu
                            const char *topic, uint32_t index);
 /* Print the lines of `text` as a list; nothing if it is NULL. */
 void cluster_print_assumptions(const char *title, const char *text);
+/* The release that the real cluster runs, as 100 * major + minor. */
+uint32_t cluster_release_of(const struct cluster *c);
 /* Print their ids, each after a blank. */
 void cluster_print_brokers(const struct cluster *c, kafka_set brokers);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
@@ -176,7 +178,8 @@ struct cluster_harm { /* Partitions that are worse than at first; the worst kind
 };
 
 #define CLUSTER_NO_QUORUM                                                                          \
-    "    the controllers lose their majority: no leader or ISR changes until it is back"
+    "    the controllers lose their majority: until it is back, no leader is elected and no ISR "  \
+    "changes"
 
 /* A copy with partitions of its own, to be freed; it borrows the other tables. */
 struct cluster cluster_fork(const struct cluster *c);

@@ -116,7 +116,7 @@ static void print_losses(const struct cluster *c, struct losses losses, const ch
     }
     printf("\nLosing %s harms partitions in %u of %u cases.\n", what, harmful, losses.count);
     if (harmful > 0) {
-        printf("%-28s%10s %10s\n", "lost", "no leader", "no writes");
+        printf("%-28s%10s %10s\n", "if this is lost", "no leader", "no writes");
     }
     for (uint32_t i = 0; i < harmful && (all || i < shown); i++) {
         print_loss(c, &losses.list[i], all);
@@ -191,6 +191,9 @@ void cluster_what_if(const struct cluster *c, bool all, struct cluster_findings 
         add_losses(findings->json, "two_brokers", c, pairs);
         return;
     }
+    printf("A partition is harmed if it stays without a leader, refuses writes with acks=all, or "
+           "loses records.\n"
+           "A brief failover does not count. The tables count partitions.\n");
     print_losses(c, brokers, "one broker", KAFKA_BROKERS_MAX, all);
     print_losses(c, zones, "one zone", KAFKA_BROKERS_MAX, all);
     if (zones.count == 0) {

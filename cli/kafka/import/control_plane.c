@@ -90,6 +90,7 @@ bool control_plane_choose(struct control_plane *plane, bool zookeeper, uint32_t 
         }
     }
     plane->zookeeper = zookeeper;
+    plane->release = release;
     return found && !(zookeeper && release >= 400);
 }
 
@@ -186,7 +187,7 @@ static void guess_version(const struct evidence *e)
     } else {
         (void)try_release(e, USUAL_RELEASE);
     }
-    SURVEY_ASSUME(e->survey, "The version is assumed to be %s%s%s; --version names another.",
+    SURVEY_ASSUME(e->survey, "The version is assumed to be %s%s%s; set it with --version.",
                   kafka_versions[e->plane->version], hint ? ", because of " : "", hint ? hint : "");
 }
 

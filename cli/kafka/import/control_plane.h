@@ -7,6 +7,7 @@
 
 struct control_plane {
     enum kafka_version version;
+    uint32_t release; /* The real one, which may be newer. */
     bool zookeeper;
     uint32_t count;     /* Of controllers or ZooKeeper servers. */
     const char *voters; /* Their ids, between commas; NULL: unknown. */

@@ -142,6 +142,9 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct surve
     add_text(config, "imported.broker.ids", c, write_ids);
     add_text(config, "imported.partition.states", c, write_states);
     add_text(config, "imported.lagging.replicas", c, write_lagging);
+    if (plane->release > kafka_release(plane->version)) {
+        put_number(config, "imported.release", plane->release);
+    }
     if (plane->voters) {
         cJSON_AddStringToObject(config, "imported.voters", plane->voters);
     }

@@ -157,7 +157,7 @@ void survey_add_release(struct survey *s, uint32_t release, struct survey_place 
 {
     if (release && s->release && release != s->release) {
         SURVEY_ASSUME(s, "The inputs name several versions of Kafka, and the oldest is used; "
-                         "--version names another.");
+                         "set it with --version.");
     }
     if (release && (!s->release || release < s->release)) {
         s->release = release;

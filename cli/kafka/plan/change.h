@@ -41,6 +41,7 @@ struct change_reader {
     struct cluster *cluster; /* Before the first step. A broker that is added is down in it. */
     struct cluster state;    /* After the steps so far. */
     kafka_set drained;
+    uint32_t release; /* Of the last upgrade; 0: there was none. */
     uint32_t line;
 };
 

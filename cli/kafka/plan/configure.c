@@ -287,9 +287,11 @@ bool change_read_upgrade(struct change_reader *r, char *words, struct runbook_st
     if (release == 0) {
         return cluster_fail(r->cluster, r->line, "expected a version, as in `upgrade 4.1`");
     }
-    if (release < kafka_release(r->state.version) || (has_mode && *name == 'z' && !zookeeper)) {
-        return cluster_fail(r->cluster, r->line, "the cluster runs %s; a downgrade is not modelled",
-                            kafka_versions[r->state.version]);
+    const uint32_t running = r->release ? r->release : cluster_release_of(r->cluster);
+    if (release < running || (has_mode && *name == 'z' && !zookeeper)) {
+        return cluster_fail(r->cluster, r->line,
+                            "the cluster runs Kafka %u.%u with %s; a downgrade is not modelled",
+                            running / 100, running % 100, zookeeper ? "ZooKeeper" : "KRaft");
     }
     if (!control_plane_choose(&plane, zookeeper, release) ||
         (has_mode && *name == 'k' && zookeeper)) {
@@ -297,6 +299,10 @@ bool change_read_upgrade(struct change_reader *r, char *words, struct runbook_st
                             "the cluster uses ZooKeeper, which Kafka 4 lacks; upgrade it to 3.9, "
                             "migrate it to KRaft, and import it again");
     }
+    if (release == running) {
+        NOTE(change, "the cluster already runs this release, so the step only restarts it\n");
+    }
+    r->release = release;
     change->version = plane.version;
     change->restarts_controllers = !zookeeper;
     change->rolls_twice = zookeeper;

@@ -128,15 +128,15 @@ static void find_cost(struct report *r, const struct change *change, const struc
            "--log-dirs takes the output of `kafka-log-dirs.sh --describe`, and --partition-size "
            "one size for all");
     assume(r, r->cost.bytes > 0 && !load->knows_record_bytes, "The size of a new record",
-           load->record_bytes, UNITS_SIZE, "--record-size names another");
+           load->record_bytes, UNITS_SIZE, "set it with --record-size");
     assume(r, r->cost.bytes > 0 && !load->knows_rate, "The number of new records a second",
-           load->rate, UNITS_COUNT, "--rate names another");
+           load->rate, UNITS_COUNT, "set it with --rate");
     /* A throttle near the assumed bandwidth may be above the real one. */
     assume(r,
            r->cost.bytes > 0 && r->cost.slowest.limit > load->bandwidth / 2 &&
                !load->knows_bandwidth,
            "The speed of a broker's network and disk", load->bandwidth, UNITS_RATE,
-           "--bandwidth names another");
+           "set it with --bandwidth");
 }
 
 static bool moves(const struct runbook_step *step)
@@ -279,6 +279,9 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
            rate);
     printf("The results come from one run, with seed %" PRIu64 "; --set seed=N gives another.\n",
            c->scenario->plan.seed);
+    printf("Each row counts the partitions that have no leader, or refuse writes, when its step is "
+           "over.\n"
+           "Its outage is the longest time that a record waited to be written.\n");
     print_stopped(c, all);
     printf("\n");
     if (!print_table(runbook, c, &rehearsal)) {

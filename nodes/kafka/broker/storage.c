@@ -210,9 +210,10 @@ void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
     const bool has_watermarks = kafka_checkpoint_recover(env, KAFKA_FILE_WATERMARKS);
     const bool marked = kafka_checkpoint_recover(env, KAFKA_FILE_SHUTDOWN);
     struct node_in marker = kafka_checkpoint_read(env, KAFKA_FILE_SHUTDOWN);
-    /* The marker may stay: once the broker has registered again, its epoch no longer matches. */
     b->previous_epoch =
         marked && has_watermarks && are_logs_intact(env) ? kafka_take64(&marker) : -1;
+    /* If a power cut brings the marker back, the controller sees that its epoch is old. */
+    sim_disk_truncate(env, KAFKA_FILE_SHUTDOWN, 0);
     sim_timer_set(env, b->timers + KAFKA_TIMER_WRITEBACK,
                   kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_SET_WRITEBACK) * 10));
     /* In a broker that begins with the run, the scheduler is past its first delay. */
@@ -225,6 +226,11 @@ void kafka_storage_boot(struct kafka_broker *b, struct sim_env *env)
     sim_timer_set(env, b->timers + KAFKA_TIMER_CHECKPOINT, kafka_ms(env, KAFKA_SET_CHECKPOINT));
     sim_timer_set(env, b->timers + KAFKA_TIMER_RETENTION,
                   kafka_phase_of(env, KAFKA_TASKS, kafka_ms(env, KAFKA_SET_RETENTION_INTERVAL)));
+}
+
+static uint64_t recovery_ns(const struct sim_env *env, uint64_t size_bytes)
+{
+    return sim_muldiv64(size_bytes, SIM_S, (uint64_t)sim_setting(env, KAFKA_SET_RECOVERY_RATE));
 }
 
 /* Kafka flushes a segment when it begins the next, so only the last one needs a check. */
@@ -241,7 +247,25 @@ uint64_t kafka_recovery_ns(struct kafka_broker *b, struct sim_env *env)
                                                      KAFKA_SET_SEGMENT_BYTES);
         }
     }
-    return sim_muldiv64(size_bytes, SIM_S, (uint64_t)sim_setting(env, KAFKA_SET_RECOVERY_RATE));
+    return recovery_ns(env, size_bytes);
+}
+
+uint64_t kafka_disk_recovery_ns(const struct kafka_broker *b, const struct sim_env *env)
+{
+    uint64_t size_bytes = 0;
+    for (uint32_t p = 0; b->previous_epoch < 0 && p < KAFKA_PARTITIONS_MAX; p++) {
+        const uint32_t file = KAFKA_FILE_LOGS + KAFKA_LOG_FILES * p;
+        uint64_t log_bytes = 0;
+        for (uint64_t i = sim_disk_begin(env, file); i < sim_disk_end(env, file); i++) {
+            uint32_t record_bytes = 0;
+            const uint8_t *bytes = sim_disk_read(env, file, i, &record_bytes);
+            struct node_in in = node_in(bytes, record_bytes);
+            struct kafka_batch batch;
+            log_bytes += kafka_batch_read(&in, &batch) ? kafka_batch_size(&batch) : 0;
+        }
+        size_bytes += log_bytes % (uint64_t)sim_setting(env, KAFKA_SET_SEGMENT_BYTES);
+    }
+    return recovery_ns(env, size_bytes);
 }
 
 void kafka_stop(struct kafka_broker *b, struct sim_env *env)

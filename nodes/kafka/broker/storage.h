@@ -54,6 +54,8 @@ void kafka_write_back(struct kafka_broker *b, struct sim_env *env);
 void kafka_flush_by_time(struct kafka_broker *b, struct sim_env *env);
 /* How long it takes to check the logs that the metadata assigns; 0 after a clean shutdown. */
 uint64_t kafka_recovery_ns(struct kafka_broker *b, struct sim_env *env);
+/* The same for all logs on the disk, in ZooKeeper mode, where the metadata comes later. */
+uint64_t kafka_disk_recovery_ns(const struct kafka_broker *b, const struct sim_env *env);
 void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env);
 /* Stop serving, flush the logs, write the clean-shutdown marker, and end the process. */

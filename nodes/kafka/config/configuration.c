@@ -338,6 +338,53 @@ static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim
     }
 }
 
+static bool may_hit(const struct sim_plan *plan, uint32_t group)
+{
+    const struct sim_plan_group *g = &plan->groups[group];
+    bool hit = false;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *f = &plan->faults[i];
+        for (uint32_t node = g->first_node; node < g->first_node + g->node_count; node++) {
+            hit = hit || sim_selection_may_hold(plan, &f->targets, node);
+        }
+    }
+    for (uint32_t i = 0; i < plan->swarm_count; i++) {
+        hit = hit || plan->swarm[i].group == group;
+    }
+    return hit;
+}
+
+/* A run starts with empty logs, where an imported cluster has a history. And Kafka's coordinators
+ * need longer as their logs grow, which was measured only for the first minutes. */
+static void review_history(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const bool imported = kafka_value(node, "imported.broker.ids") >= 0;
+    const struct sim_value load = node->settings[KAFKA_SET_LOAD_TIME];
+    bool coordinates = false;
+    if (node->kind != &kafka_broker_kind || !may_hit(plan, group)) {
+        return;
+    }
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const struct sim_plan_node *client = sim_group_node(plan, g);
+        coordinates = coordinates || (kafka_value(client, "bootstrap.servers") == group &&
+                                      (kafka_value(client, "group.id") >= 0 ||
+                                       kafka_value(client, "transactional.id") >= 0));
+    }
+    if (coordinates && (imported || plan->duration_ns >= 3600 * SIM_S) &&
+        load.high == sim_setting_standard(node, KAFKA_SET_LOAD_TIME).high) {
+        review->warn(review, "coordinator.load.time",
+                     "a new coordinator loads as fast as if its log were nearly empty; set this to "
+                     "the time in your brokers' log lines \"Finished loading\"");
+    }
+    if (imported && node->settings[KAFKA_SET_START_TIME].high ==
+                        sim_setting_standard(node, KAFKA_SET_START_TIME).high) {
+        review->warn(review, "jvm.start.time",
+                     "the run starts with empty logs, so a broker that was killed returns sooner "
+                     "than yours, which must first recover their logs; add that time here");
+    }
+}
+
 static void review_server(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
@@ -349,6 +396,7 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     kafka_review_topics(plan, group, review);
     review_limits(plan, group, review);
     review_wipes(plan, group, review);
+    review_history(plan, group, review);
     review_consumer_groups(node, review);
     if (kafka_value(node, "zookeeper.connect") >= 0 && kafka_release(version_of(node)) >= 400) {
         review->refuse(

@@ -2,6 +2,8 @@
  * loses its session, and registers again with a new epoch. */
 #include "nodes/kafka/zk/broker.h"
 
+#include "sim/process.h"
+
 /* Kafka exits if the znode of its last incarnation still exists, and a supervisor starts it again.
  */
 #define REGISTER_RETRY_NS SIM_S
@@ -24,6 +26,11 @@ static void register_broker(struct kafka_broker *b, struct sim_env *env)
 {
     char path[ZK_PATH_BYTES];
     uint8_t data[16];
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    if (now_ns < b->recovered_ns) { /* KafkaServer.startup */
+        sim_timer_set(env, b->zk->timers + KAFKA_ZK_TIMER_REGISTER, b->recovered_ns - now_ns);
+        return;
+    }
     kafka_zk_broker_path(path, b->self);
     sim_put32(data, sim_self(env));
     sim_put64(data + 4, b->incarnation);
@@ -257,6 +264,8 @@ void kafka_zk_boot(struct kafka_broker *b, struct sim_env *env)
     z->czxid = z->kraft_epoch = -1;
     z->controller_node = SIM_NOBODY;
     kafka_zk_controller_boot(&z->controller, env);
+    b->recovered_ns =
+        sim_run_begins(env) ? 0 : sim_monotonic_ns(env) + kafka_disk_recovery_ns(b, env);
     kafka_zk_connect(&z->client, env);
     if (has_quorum && sim_setting(env, KAFKA_SET_ZK_MIGRATION)) {
         kafka_zk_heartbeat(b, env);
