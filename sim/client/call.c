@@ -211,6 +211,9 @@ bool sim_calls_answered(struct sim_world *world, struct sim_env *env, const stru
     }
     /* Success counts for any attempt; a rejection counts only for its own. */
     const bool current = call->waiting && m->from == server_of(world, call);
+    /* But one that has a copy may be of an earlier attempt at the same node. */
+    call->in_doubt |=
+        current && (m->fate & SIM_FATE_DUPLICATED) && world->history[call->row].attempts > 1;
     const uint64_t hint = response.count > 0 ? sim_get64(response.words) : SIM_NOBODY;
     switch (response.answer) {
     case SIM_ANSWER_OK:

@@ -256,6 +256,9 @@ void sim_clients_response(struct sim_world *world, uint32_t node, const struct s
     /* Success counts for any attempt; a rejection counts only for its own. A second copy of one, or
      * a late one, must not end the attempt under way, which may still take effect. */
     const bool current = client->waiting && m->from == server_of(world, client);
+    /* But one that has a copy may be of an earlier attempt at the same server. */
+    client->in_doubt |=
+        current && (m->fate & SIM_FATE_DUPLICATED) && world->history[client->row].attempts > 1;
     switch (response.answer) {
     case SIM_ANSWER_OK:
         if (sim_response_fits(world, &response, &world->history[client->row])) {

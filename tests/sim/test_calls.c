@@ -160,6 +160,18 @@ Test(calls, stay_in_doubt_when_one_copy_of_a_duplicated_request_is_refused)
     expect_status(3, SIM_ANSWER_IN_DOUBT);
 }
 
+/* A copy may answer an earlier attempt, while the last one is still under way. */
+Test(calls, stay_in_doubt_when_refusals_are_duplicated)
+{
+    for (uint32_t i = 0; i < 3; i++) {
+        stage_set(&s, i, TALK_ANSWER, TALK_REFUSES);
+        stage_link(&s, i, 3, SIM_LINK_DUPLICATE)->duplicate_ppm = SIM_PPM;
+    }
+    s.plan.workloads[0].weight[SIM_READ] = 0;
+    stage_run(&s, 1);
+    expect_status(3, SIM_ANSWER_IN_DOUBT);
+}
+
 /* The node that the first one names is asked next, and first from then on. */
 Test(calls, follow_the_hint_to_a_leader)
 {
