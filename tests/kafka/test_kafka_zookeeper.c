@@ -91,6 +91,11 @@ Test(kafka_zookeeper, registers_only_after_it_has_recovered_its_logs)
     expect_violation("writable", 2, file, SETS(KILLED, "nodes[1].config.log.recovery.rate=20"));
 }
 
+Test(kafka_zookeeper, loses_nothing_in_power_cuts_if_slow_disks_flush_each_record)
+{
+    expect_violation(NULL, 40, "tests/kafka/flush_each_record.json", NULL, 0);
+}
+
 Test(kafka_zookeeper, refuses_settings_that_cannot_work)
 {
     static const char *const cases[][2] = {

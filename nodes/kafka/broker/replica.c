@@ -191,6 +191,8 @@ bool kafka_advance_hw(struct kafka_replica *r, const struct kafka_around *around
             hw = leo < hw ? leo : hw;
         }
     }
+    /* UnifiedLog holds its lock during such a flush, and needs it to raise the high watermark. */
+    hw = r->flushing && r->flushing_from < hw ? r->flushing_from : hw;
     if (hw <= r->log.hw ||
         (kafka_set_size(r->isr) < r->min_isr && has_rule(around, KAFKA_RULE_STRICT_MIN_ISR))) {
         return false;

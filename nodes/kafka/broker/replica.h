@@ -33,6 +33,8 @@ struct kafka_replica {
     int32_t leader_epoch;
     int32_t partition_epoch;
     struct kafka_log log;
+    bool flushing; /* For flush.messages, the batches from this offset on: */
+    int64_t flushing_from;
 
     /* Of a leader: */
     int64_t epoch_start; /* The log's end when its epoch began. */

@@ -69,6 +69,50 @@ void kafka_flush_by_time(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
+struct kafka_hold { /* A batch that has reached flush.messages. */
+    uint64_t flush;
+    struct kafka_replica *replica;
+    int64_t base;
+};
+
+static void apply_hold(const struct kafka_hold *hold)
+{
+    struct kafka_replica *r = hold->replica;
+    r->flushing_from = r->flushing && r->flushing_from < hold->base ? r->flushing_from : hold->base;
+    r->flushing = true;
+}
+
+static __attribute__((noinline)) void hold_watermark(struct kafka_storage *s, struct sim_env *env,
+                                                     struct kafka_hold hold)
+{
+    if (node_grow(env, &s->holds, &s->hold_capacity, s->hold_count, sizeof *s->holds)) {
+        s->holds[s->hold_count++] = hold;
+        apply_hold(&hold);
+    }
+}
+
+static void release_watermarks(struct kafka_broker *b, struct sim_env *env)
+{
+    struct kafka_storage *s = &b->storage;
+    const struct kafka_around around = kafka_around(b, env);
+    uint32_t done = 0;
+    for (; done < s->hold_count && s->holds[done].flush <= s->flushed; done++) {
+        s->holds[done].replica->flushing = false;
+    }
+    for (uint32_t i = done; i < s->hold_count; i++) {
+        apply_hold(&s->holds[i]);
+    }
+    for (uint32_t i = 0; i < done; i++) {
+        if (kafka_advance_hw(s->holds[i].replica, &around)) {
+            kafka_touch(b, env, s->holds[i].replica->partition);
+        }
+    }
+    s->hold_count -= done;
+    for (uint32_t i = 0; i < s->hold_count; i++) {
+        s->holds[i] = s->holds[done + i];
+    }
+}
+
 /* Kafka's thread would spin without a backoff. */
 static uint64_t cleaner_backoff_ns(const struct sim_env *env)
 {
@@ -118,6 +162,7 @@ __attribute__((flatten)) bool kafka_store(struct kafka_broker *b, struct sim_env
         slot->unflushed = 0;
         slot->flush = s->flushes + 1;
         s->must_flush = true;
+        hold_watermark(s, env, (struct kafka_hold){slot->flush, r, batch->base});
     }
     return true;
 }
@@ -287,6 +332,7 @@ void kafka_flushed(struct kafka_broker *b, struct sim_env *env, const struct sim
             s->cleaner_flush = 0;
             kafka_cleaner_clean(b, env);
         }
+        release_watermarks(b, env);
         kafka_coordinator_settle(b, env);
         kafka_settle_produces(b, env);
         kafka_resume_fetchers(b, env);

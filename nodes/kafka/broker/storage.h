@@ -14,11 +14,13 @@ struct kafka_replica;
 struct kafka_slot;
 
 struct kafka_storage {
-    uint64_t flushes;                 /* Begun so far. Each has its number as its token. */
-    uint64_t flushed;                 /* The last one that is done. */
-    uint64_t dirty_bytes;             /* Stored since the last one began. */
-    bool must_flush;                  /* A log has reached its flush.messages. */
-    bool marked;                      /* The clean-shutdown marker is written. */
+    uint64_t flushes;         /* Begun so far. Each has its number as its token. */
+    uint64_t flushed;         /* The last one that is done. */
+    uint64_t dirty_bytes;     /* Stored since the last one began. */
+    bool must_flush;          /* A log has reached its flush.messages. */
+    bool marked;              /* The clean-shutdown marker is written. */
+    struct kafka_hold *holds; /* Batches whose flush is not done, the oldest first. */
+    uint32_t hold_count, hold_capacity;
     struct kafka_deletion *deletions; /* Segments whose files still take up the disk. */
     uint32_t deletion_count;
     uint32_t deletion_capacity;
