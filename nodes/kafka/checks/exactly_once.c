@@ -118,6 +118,12 @@ void kafka_exactly_once_finish(void *state, struct sim_checker *checker)
             b.missing = 0; /* The values of deleted outputs are unknown. */
         }
     }
+    for (uint32_t i = 0; i < l->writes.count; i++) {
+        const struct kafka_write *w = kafka_row(l, &l->writes, i, sizeof *w);
+        if (w->cleaned && !(w->traits & KAFKA_TRAIT_IDEMPOTENT)) {
+            b.doubled = 0; /* Compaction may have removed a second copy of an input. */
+        }
+    }
     const char *reason = !b.transactional ? ", which is allowed without a transactional.id"
                          : l->damage      ? l->damage
                          : b.doubled == 0 && b.reason ? b.reason
