@@ -182,3 +182,18 @@ Test(kafka_incidents, run_names_the_command_that_shows_the_spread)
     EXPECT_EXIT(0, RUN);
     cr_expect_null(strstr(output, "spread"));
 }
+
+/* The last heartbeat is at 8.5 s, and the session is checked at 0.1 s and every 1.125 s. */
+Test(kafka_incidents, given_phases_decide_when_a_broker_is_fenced)
+{
+#define KILLED " --set duration=20s" FAULTS("{\"at\": \"10s\", \"kill\": \"broker\"}")
+    for (int seed = 1; seed <= 3; seed++) {
+        char command[600];
+        (void)snprintf(command, sizeof command, "%s --set 'checks=[]' --seed %d",
+                       RUN KILLED " --set 'nodes[1].config.phases=active 100, heartbeat 500'",
+                       seed);
+        EXPECT_EXIT(0, command, "18.100 s  controller: broker 1 is fenced");
+    }
+    EXPECT_EXIT(2, RUN " --set 'nodes[1].config.phases=heartbeat 1s'", "expected tasks");
+    EXPECT_EXIT(2, RUN CONSUMER "phases=starts", "expected tasks");
+}

@@ -11,6 +11,25 @@ const char *const kafka_task_names[KAFKA_TASKS] = {
     [KAFKA_TASK_ISR_CHECK] = "isr_check",     [KAFKA_TASK_SEND] = "send",
     [KAFKA_TASK_TRANSACTION] = "transaction", [KAFKA_TASK_START] = "start"};
 
+bool kafka_are_phases(const char *text)
+{
+    bool named = false;
+    for (text += strspn(text, ", "); *text; text += strspn(text, ", ")) {
+        const size_t length = strcspn(text, ", ");
+        bool known = named && length <= 9 && strspn(text, "0123456789") == length;
+        for (uint32_t i = 0; i < KAFKA_TASKS; i++) {
+            known = known || (strncmp(text, kafka_task_names[i], length) == 0 &&
+                              kafka_task_names[i][length] == '\0');
+        }
+        if (!known) {
+            return false;
+        }
+        named = true;
+        text += length;
+    }
+    return true;
+}
+
 static const char *text_of(const struct sim_env *env)
 {
     return sim_setting_text(env, sim_setting_index(env, "phases"));

@@ -24,6 +24,8 @@ extern const char *const kafka_task_names[KAFKA_TASKS];
     "a setting of the model, not Kafka: the times of periodic tasks in one run of real Kafka, as " \
     "`kafka verify` prints them; by default each seed draws its own"
 
+/* Does the text consist of tasks and times? */
+bool kafka_are_phases(const char *text);
 /* Has the node the setting? Then it draws no phase. */
 bool kafka_has_phases(const struct sim_env *env);
 /* The time that the setting has for this node; 0 if none, or after a restart. */

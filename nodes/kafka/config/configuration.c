@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/config/keys.h"
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/zookeeper/server.h"
@@ -118,12 +119,24 @@ static void review_features(const struct sim_plan_node *node, int64_t version,
     }
 }
 
+static void review_phases(const struct sim_plan *plan, const struct sim_plan_node *node,
+                          struct sim_review *review)
+{
+    const int64_t text = kafka_value(node, "phases");
+    if (text >= 0 && !kafka_are_phases(plan->texts[text])) {
+        review->refuse(review, "phases",
+                       "expected tasks, each with a time in ms for each node, as `kafka verify` "
+                       "prints them: \"heartbeat 1535 2868, isr_check 1507 2842\"");
+    }
+}
+
 static void review_client(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
     const int64_t brokers = kafka_value(node, "bootstrap.servers");
     review_features(node, version_of(node), review);
     review_features(node, version_of(sim_group_node(plan, (uint32_t)brokers)), review);
+    review_phases(plan, node, review);
     kafka_review_client_topics(plan, group, review);
     kafka_review_clients(plan, group, review);
 }
@@ -392,6 +405,7 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     review_control_plane(plan, group, review);
     review_migration(plan, node, review);
     review_roles(plan, node, review);
+    review_phases(plan, node, review);
     review_session(plan, node, review);
     kafka_review_topics(plan, group, review);
     review_limits(plan, group, review);
