@@ -88,6 +88,7 @@ static int play(const struct request *request, const struct scenario *scenario)
     struct verify v = {.plan = &scenario->plan};
     struct verify_runs model, real;
     const size_t count = (size_t)(request->last - request->first) + 1;
+    assert(count > 0);
     begin_runs(&real, v.plan, request->first, count);
     begin_runs(&model, v.plan, request->first, (MODEL_SEEDS + count - 1) / count * count);
     bool good = verify_is_playable(&v, scenario->file) &&
