@@ -51,6 +51,18 @@ struct sim_drawn_message {
     uint64_t value;
 };
 
+/* Data that a lesson can draw on a node's lane, such as "Lamport time" and 7. */
+#define SIM_DRAWN_FIELDS 4
+#define SIM_DRAWN_NUMBERS 8
+struct sim_drawn_field {
+    const char *name; /* NULL: the node has none now. */
+    uint32_t count;
+    uint64_t numbers[SIM_DRAWN_NUMBERS];
+    /* Not 0: the field is the last of the things, such as records, that pass from node to node. A
+     * line joins the nodes that give the same name and `thing`. */
+    uint64_t thing;
+};
+
 struct sim_drawing {
     /* Classes of messages, as NULL-terminated prefixes of their names: "vote" includes
      * "vote_reply". All other messages carry data. One kind can describe a shared protocol for
@@ -76,7 +88,7 @@ struct sim_drawing {
     bool (*entry)(const void *state, const struct sim_env *env, uint32_t partition, int64_t index,
                   struct sim_entry_id *id);
 
-    /* For the live cluster. It runs only built-in kinds, so a plug-in's table may end here. */
+    /* For the playground. It runs only built-in kinds, so a plug-in's table may end here. */
 
     /* `out` is zeroed. */
     void (*node)(const void *state, const struct sim_env *env, uint64_t key,
@@ -85,6 +97,8 @@ struct sim_drawing {
     struct sim_drawn_message (*message)(uint32_t number, const uint8_t *data, uint32_t size_bytes);
     /* Without `operation`: the value that an entry writes. */
     uint64_t (*written)(const struct sim_entry_id *id);
+    /* `out` has SIM_DRAWN_FIELDS zeroed places, and each field keeps its place. */
+    void (*fields)(const void *state, const struct sim_env *env, struct sim_drawn_field *out);
 };
 
 #endif

@@ -1,4 +1,5 @@
 #include "nodes/clocks/clocks.h"
+#include "sim/drawing.h"
 
 /* Each event is also appended to a partition of a log; these messages are not events. */
 enum {
@@ -234,6 +235,20 @@ static const struct sim_tell_info tells[CLOCKS_TELL_COUNT] = {
     {"appended", (const char *const[]){"process", "number", "offset", NULL}},
 };
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct clocks *c = state;
+    if (c->events == 0) {
+        return;
+    }
+    out[0] = (struct sim_drawn_field){"Lamport time", 1, {c->stamps.lamport}, 0};
+    out[1] = (struct sim_drawn_field){"wall clock (ms)", 1, {c->stamps.wall_ns / SIM_MS % 1000}, 0};
+    if (c->store.size <= SIM_DRAWN_NUMBERS) {
+        out[2] = (struct sim_drawn_field){.name = "vector clock", .count = c->store.size};
+        memcpy(out[2].numbers, c->stamps.vector, c->store.size * sizeof *c->stamps.vector);
+    }
+}
+
 const struct sim_node_kind clocks_kind = {
     .name = "clocks",
     .summary = "Processes that timestamp their events with wall, Lamport, vector, interval tree "
@@ -254,4 +269,5 @@ const struct sim_node_kind clocks_kind = {
     .check_count = CLOCKS_CHECK_COUNT,
     .objects = SIM_NO_OBJECTS,
     .configuration = &store_configuration,
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
 };

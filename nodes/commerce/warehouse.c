@@ -1,6 +1,7 @@
 #include "nodes/commerce/warehouse.h"
 
 #include "nodes/commerce/payments/payments.h"
+#include "sim/drawing.h"
 
 #define POOL_KEYS 1000 /* Lower keys of the store are left to other services. */
 
@@ -291,6 +292,16 @@ static const struct sim_tell_info tells[] = {
     [WAREHOUSE_UNLOCKED] = {"unlocked", STORE_NAMES("order", "item"), false},
 };
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct kv_table *table = warehouse_reservations(state);
+    out[0] = (struct sim_drawn_field){.name = "units sold", .count = 1};
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct warehouse_reservation *r = (const void *)kv_table_row(table, i);
+        out[0].numbers[0] += r->state == WAREHOUSE_SOLD ? r->count : 0;
+    }
+}
+
 const struct sim_node_kind warehouse_kind = {
     .name = "warehouse",
     .summary = "The inventory of a shop: a participant of its sagas or two-phase commits.",
@@ -304,4 +315,5 @@ const struct sim_node_kind warehouse_kind = {
     .tells = tells,
     .tell_count = sizeof tells / sizeof *tells,
     .protocols = (const struct sim_protocol *const[]){&warehouse_protocol, NULL},
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
 };

@@ -9,6 +9,7 @@
 #include "nodes/event_sourcing/events.h"
 #include "nodes/kafka/client/producer.h"
 #include "nodes/kafka/config/review.h"
+#include "sim/drawing.h"
 
 #define TRANSACTIONS_MAX 128 /* Further appends are dropped, and their clients retry. */
 #define RECORD_BYTES 100
@@ -366,6 +367,15 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
     }
 }
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct kv_table *log = &((const struct event_store *)state)->log;
+    if (log->count > 0) {
+        const struct stored *last = (const struct stored *)kv_table_row(log, log->count - 1);
+        out[0] = (struct sim_drawn_field){"event", 1, {last->position}, last->position};
+    }
+}
+
 const struct sim_node_kind event_store_kind = {
     .name = "event_store",
     .summary = "Streams of events with optimistic concurrency, in a table or in a Kafka topic.",
@@ -384,4 +394,5 @@ const struct sim_node_kind event_store_kind = {
     .tell_count = ES_TELLS,
     .protocols = (const struct sim_protocol *const[]){&es_protocol, &kafka_protocol, NULL},
     .replies = KAFKA_REPLIES(NULL),
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
 };

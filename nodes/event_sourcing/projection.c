@@ -1,4 +1,5 @@
 #include "nodes/event_sourcing/projection.h"
+#include "sim/drawing.h"
 
 struct row {
     uint64_t key; /* The generation times ES_STREAMS, plus the stream. */
@@ -245,6 +246,12 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
     store_review_kind(plan, group, review, PROJECTION_STORE, &event_store_kind);
 }
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const uint64_t position = ((const struct projection *)state)->cursor.position;
+    out[0] = (struct sim_drawn_field){position ? "event" : NULL, 1, {position}, position};
+}
+
 const struct sim_node_kind projection_kind = {
     .name = "projection",
     .summary = "The read side of event-sourced accounts; its nodes divide the accounts among them.",
@@ -260,4 +267,5 @@ const struct sim_node_kind projection_kind = {
     .tell_count = ES_TELLS,
     .protocols = (const struct sim_protocol *const[]){&es_protocol, NULL},
     .replies = (const char *const[]){"page", NULL},
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
 };

@@ -1,5 +1,6 @@
 /* A service that executes calls and answers them. */
 #include "nodes/incidents/incidents.h"
+#include "sim/drawing.h"
 
 #define REMEMBERED 256
 
@@ -42,6 +43,12 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
     incident_send(env, event->from, &backend_protocol, BACKEND_ANSWER, call[0], call[1]);
 }
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct backend *b = state;
+    out[0] = (struct sim_drawn_field){"calls executed", 1, {b->executed}, 0};
+}
+
 const struct sim_node_kind backend_kind = {
     .name = "backend",
     .summary = "A service that executes the calls of other nodes and answers them.",
@@ -53,4 +60,5 @@ const struct sim_node_kind backend_kind = {
     .tell_count = 1,
     .protocols = backend_protocols,
     .objects = SIM_NO_OBJECTS,
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
 };

@@ -4,6 +4,7 @@
 #include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/zk/migration.h"
+#include "sim/drawing.h"
 
 static const char *const roles[] = {[KAFKA_UNATTACHED] = "unattached",
                                     [KAFKA_QUORUM_FOLLOWER] = "follower",
@@ -326,11 +327,18 @@ static void controller_event(void *state, struct sim_env *env, const struct sim_
 
 static const char *const no_messages[] = {NULL};
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const uint64_t end = (uint64_t)((const struct kafka_controller *)state)->quorum.log.end;
+    out[0] = (struct sim_drawn_field){end ? "metadata offset" : NULL, 1, {end - 1}, 0};
+}
+
 const struct sim_node_kind kafka_controller_kind = {
     .name = "kafka_controller",
     .summary = "A KRaft controller for Kafka brokers. It also creates the topics.",
     .state_bytes = sizeof(struct kafka_controller),
     .event = controller_event,
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
     .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
     .settings = kafka_server_settings,

@@ -112,6 +112,17 @@ struct sim_drawn_node sim_inspect_node(const struct sim_world *world, uint32_t n
     return out;
 }
 
+void sim_inspect_fields(const struct sim_world *world, uint32_t node,
+                        struct sim_drawn_field out[SIM_DRAWN_FIELDS])
+{
+    const struct sim_env *env = &world->nodes[node];
+    const struct sim_drawing *drawing = env->kind ? env->kind->drawing : NULL;
+    memset(out, 0, SIM_DRAWN_FIELDS * sizeof *out);
+    if (drawing && drawing->fields && env->up && !world->failed) {
+        drawing->fields(env->state, env, out);
+    }
+}
+
 static struct sim_drawn_message drawn_response(const struct sim_message *m)
 {
     struct sim_response response;

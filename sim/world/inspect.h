@@ -59,6 +59,8 @@ uint64_t sim_inspect_written(const struct sim_world *world, uint32_t node, uint3
 /* With true times. All zero if the node is down, or its kind does not tell. Built-in kinds only,
  * like the next. */
 struct sim_drawn_node sim_inspect_node(const struct sim_world *world, uint32_t node, uint64_t key);
+void sim_inspect_fields(const struct sim_world *world, uint32_t node,
+                        struct sim_drawn_field out[SIM_DRAWN_FIELDS]);
 /* For a sink that gets a record of kind SEND. The answer to a client is SIM_SAYS_VALUE if it is ok.
  */
 struct sim_drawn_message sim_inspect_message(const struct sim_world *world);

@@ -41,7 +41,8 @@ Test(course, a_printed_task_fails_until_it_is_solved)
 {
     shell("$FALLACY course 3 | sed -n 's/^ *[$] //p' | tail -1 >$D/task");
     cr_expect_eq(shell_exit("sh $D/task >/dev/null"), 1);
-    shell("sed 's/$/ --set \"nodes[1].config.deduplicate=true\"/' $D/task | sh >/dev/null");
+    shell("sed 's/$/ --set \"nodes[1].config.deduplicate=true\" "
+          "--set \"nodes[0].config.timeout=5ms\"/' $D/task | sh >/dev/null");
 }
 
 /* The exit code of a course that consists of lesson 3, changed by a sed script. */
@@ -63,7 +64,7 @@ Test(course, rejects_a_false_claim_a_wrong_solution_and_a_task_that_is_already_s
     cr_expect_eq(run_changed(""), 0);
     cr_expect_eq(run_changed("s/1003..1020/1..2/"), 1);
     cr_expect_eq(run_changed("s/deduplicate\": true/deduplicate\": false/"), 1);
-    cr_expect_eq(run_changed("s/holds/sometimes/"), 1);
+    cr_expect_eq(run_changed("s/holds/sometimes/; s/<= 15ms/<= 1s/"), 1);
     cr_expect_eq(run_changed("s/fan_out/unknown/"), 2);
 }
 
@@ -97,7 +98,8 @@ Test(course, names_the_step_that_has_a_mistake)
         {"s/follower/folower/", "step 4: its \"solution\" causes"},
         {"s/\"faults\": 1/\"faults\": 0/", "step 4: its \"solution\" may only"},
         {"s/\"change\"/\"run\"/", "\"set\" needs \"change\""},
-        {"s/\"change\"/\"show\": [\"all\"], &/", "an array of servers, timers"},
+        {"s/\"change\"/\"show\": [\"all\"], &/", "servers, timers"},
+        {"s/\"change\"/\"draw\": \"record\", &/", "an array of names of fields"},
         {"s/\"change\"/\"names\": {\"a\": 1}, &/", "a name, or an array of names"},
         {"s/faults.1./faults[0]/", "step 4: its \"solution\" may only"},
     };

@@ -4,6 +4,7 @@
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/checks/clients.h"
 #include "nodes/kafka/common/phases.h"
+#include "sim/drawing.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -157,6 +158,11 @@ static uint64_t draw_key(const struct load *load, struct sim_env *env)
     return keys ? sim_random_between(env, 1, keys) : KAFKA_NO_KEY;
 }
 
+static uint64_t last_value(const struct load *load, const struct sim_env *env)
+{
+    return (uint64_t)sim_self(env) << TIME_BITS | (load->stamp_ns & TIME_MASK);
+}
+
 /* What the producer does not take waits, as Kafka's send() blocks. */
 static void send_due(struct load *load, struct sim_env *env)
 {
@@ -164,7 +170,7 @@ static void send_due(struct load *load, struct sim_env *env)
         const uint64_t now_ns = sim_monotonic_ns(env);
         load->key = load->key ? load->key : draw_key(load, env);
         load->stamp_ns = now_ns > load->stamp_ns ? now_ns : load->stamp_ns + 1;
-        const uint64_t value = (uint64_t)sim_self(env) << TIME_BITS | (load->stamp_ns & TIME_MASK);
+        const uint64_t value = last_value(load, env);
         if (!kafka_producer_send(&load->producer, env, (uint32_t)load->sent, load->key, value,
                                  (uint32_t)sim_setting(env, SIZE))) {
             break;
@@ -286,11 +292,19 @@ static void load_event(void *state, struct sim_env *env, const struct sim_event 
     }
 }
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct load *load = state;
+    out[0] = (struct sim_drawn_field){
+        load->sent ? "record" : NULL, 1, {load->sent}, last_value(load, env)};
+}
+
 const struct sim_node_kind kafka_producer_kind = {
     .name = "kafka_producer",
     .summary = "Writes records to Kafka topics at a steady rate.",
     .state_bytes = sizeof(struct load),
     .event = load_event,
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
     .setting_count = sizeof settings / sizeof *settings,

@@ -3,6 +3,7 @@
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/checks/clients.h"
 #include "nodes/kafka/common/phases.h"
+#include "sim/drawing.h"
 
 #define PUBLISH_NS SIM_S /* Facts change at most this often. */
 
@@ -16,6 +17,7 @@ struct reader {
     struct kafka_consumer consumer;
     uint32_t timer;
     uint64_t read;
+    uint64_t last_value; /* Of those records; it is only drawn. */
     uint64_t published_ns;
     struct task *first, *last;
     bool started;  /* Else it waits for the time that `phases` gives. */
@@ -187,8 +189,8 @@ static bool poll_once(struct reader *reader, struct sim_env *env)
     while (kafka_consumer_poll(&reader->consumer, env, &batch)) {
         uint64_t work_ns = 0;
         for (uint32_t i = 0; i < batch.count; i++) {
-            const bool is_slow =
-                slow && sim_mix64(sim_get64(batch.values + 8 * (size_t)i)) % slow == 0;
+            reader->last_value = sim_get64(batch.values + 8 * (size_t)i);
+            const bool is_slow = slow && sim_mix64(reader->last_value) % slow == 0;
             work_ns += kafka_draw_ns(env, is_slow ? SLOW_WORK : WORK);
         }
         add_task(reader, env, &batch, work_ns);
@@ -290,11 +292,19 @@ static void reader_event(void *state, struct sim_env *env, const struct sim_even
     sim_publish(env, FACT_REBALANCES, reader->consumer.group.assignments);
 }
 
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct reader *reader = state;
+    out[0] = (struct sim_drawn_field){
+        reader->read ? "record" : NULL, 1, {reader->read}, reader->last_value};
+}
+
 const struct sim_node_kind kafka_consumer_kind = {
     .name = "kafka_consumer",
     .summary = "Reads Kafka topics; the members of its group share the partitions.",
     .state_bytes = sizeof(struct reader),
     .event = reader_event,
+    .drawing = &(const struct sim_drawing){.fields = drawn_fields},
     .objects = SIM_NO_OBJECTS,
     .settings = settings,
     .setting_count = sizeof settings / sizeof *settings,

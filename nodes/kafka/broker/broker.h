@@ -310,5 +310,7 @@ void kafka_zk_ask_controller(struct kafka_broker *b, struct sim_env *env, uint32
                              const struct kafka_out *out);
 /* Write the proposed ISRs to their znodes, as leaders did before AlterPartition. */
 void kafka_zk_write_isrs(struct kafka_broker *b, struct sim_env *env);
+/* The epoch in which it is the controller; 0: it is not. */
+int32_t kafka_zk_own_epoch(const struct kafka_broker *b);
 
 #endif

@@ -121,6 +121,34 @@ static void drawn_node(const void *state, const struct sim_env *env, uint64_t ke
     }
 }
 
+/* The last records of the first two partitions, and the ISR of the first, if it leads them. */
+static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
+{
+    const struct kafka_broker *b = state;
+    for (uint32_t number = 0; number < 2 && number < partition_count(b); number++) {
+        const struct kafka_slot *slot = kafka_slot(b, number);
+        if (!slot || slot->replica.role != KAFKA_LEADER) {
+            continue;
+        }
+        const struct kafka_replica *r = &slot->replica;
+        struct sim_entry_id id;
+        if (r->log.leo > r->log.start && entry(b, env, number, r->log.leo - 1, &id)) {
+            out[number] = (struct sim_drawn_field){"record", 1, {(uint64_t)r->log.leo}, id.digest};
+        }
+        uint64_t left = number == 0 ? r->isr : 0;
+        for (; left && out[2].count < SIM_DRAWN_NUMBERS; left &= left - 1) {
+            out[2].name = "in-sync replicas";
+            out[2].numbers[out[2].count++] = (uint64_t)__builtin_ctzll(left) + 1;
+        }
+    }
+    if (b->zk && kafka_zk_own_epoch(b) > 0) {
+        out[3] = (struct sim_drawn_field){
+            "controller in epoch", 1, {(uint64_t)kafka_zk_own_epoch(b)}, 0};
+    } else if (!b->zk && b->observed > 0) {
+        out[3] = (struct sim_drawn_field){"metadata offset", 1, {(uint64_t)b->observed - 1}, 0};
+    }
+}
+
 static struct sim_drawn_message drawn_message(uint32_t message, const uint8_t *data,
                                               uint32_t size_bytes)
 {
@@ -154,4 +182,5 @@ const struct sim_drawing kafka_drawing = {
     .node = drawn_node,
     .message = drawn_message,
     .written = written,
+    .fields = drawn_fields,
 };

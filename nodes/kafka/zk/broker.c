@@ -271,3 +271,8 @@ void kafka_zk_boot(struct kafka_broker *b, struct sim_env *env)
         kafka_zk_heartbeat(b, env);
     }
 }
+
+int32_t kafka_zk_own_epoch(const struct kafka_broker *b)
+{
+    return b->zk->election.epoch;
+}

@@ -197,7 +197,6 @@ static void note_changes(struct film *f)
     if (f->judges) {
         note_losses(f);
     }
-    f->touched = 0;
     f->faulted = f->judges = false;
 }
 
@@ -219,8 +218,14 @@ static void collect(void *context, const struct sim_record *r)
 {
     struct film *f = context;
     if (r->time_ns > f->now_ns) {
-        note_changes(f);
+        if (f->touched || f->faulted) {
+            note_changes(f);
+        }
+        f->touched = f->now_ns < f->from_ns && r->time_ns >= f->from_ns ? UINT32_MAX : 0;
         f->now_ns = r->time_ns;
+    }
+    if (f->now_ns < f->from_ns && r->kind >= SIM_REC_SEND && r->kind <= SIM_REC_TIMER) {
+        return; /* Most records are these. A change of a role or a log has another one, too. */
     }
     f->faulted |= r->kind == SIM_REC_FAULT;
     f->judges |= r->kind == SIM_REC_RETURN;
@@ -304,6 +309,7 @@ char *page_film_take(struct page_session *session, uint64_t from_ns)
     const bool ran = page_session_watch(session, &sink);
     bool complete = false;
     if (ran) {
+        f.touched = UINT32_MAX;
         note_changes(&f);
         complete = put_operations(&f);
         (void)fprintf(f.out, "[\"end\",\"%016" PRIx64 "\"]]", sim_world_hash(session->world));

@@ -22,8 +22,9 @@
 
 #include "reports/page/module/session.h"
 
-/* Run an open session to its end. Messages and timers before `from_ns` are left out. The caller
- * frees the text. After NULL, the session's `runner.problem` says why. */
+/* Run an open session to its end. Messages and timers before `from_ns` are left out, and until then
+ * a state is read only after other events. The caller frees the text. After NULL, the session's
+ * `runner.problem` says why. */
 char *page_film_take(struct page_session *session, uint64_t from_ns);
 
 #endif

@@ -12,7 +12,7 @@ foreach source : sim_sources + nodes_sources
   folder = '@0@'.format(source).split('/')[1]
   if folder in ['base', 'clock', 'host', 'net', 'world']
     page_hot += source
-  elif folder in ['check', 'disk', 'measure', 'raft']
+  elif folder in ['check', 'disk', 'measure', 'raft', 'store', 'primary_backup']
     page_warm += source
   elif folder != 'registry.c'
     page_cold += source
@@ -38,10 +38,10 @@ foreach library : page_libraries
   page_objects += library.extract_all_objects(recursive: true)
 endforeach
 # The limit on the size of a report is for Raft alone, so a test measures raft_only.
-# Only the playground has the live cluster; the linker drops film.c from the others.
+# Only the playground has the live cluster and the course; the linker drops their code from the others.
 foreach name, choices : {'simulator': nodes_args, 'raft_only': '-DFALLACY_KINDS=KIND(raft)',
                          'playground': [nodes_args, '-DPAGE_PLAYGROUND']}
-  executable(name, '../../../nodes/registry.c', 'module.c', 'film.c', name_suffix: 'wasm',
+  executable(name, '../../../nodes/registry.c', 'module.c', 'fields.c', 'film.c', name_suffix: 'wasm',
     objects: page_objects, include_directories: root_inc, c_args: [page_args, '-Oz', choices],
     link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
                 '-Wl,--max-memory=2147483648', '-Wl,-mllvm,-inline-threshold=30'])

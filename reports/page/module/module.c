@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "reports/page/module/fields.h"
 #include "reports/page/module/film.h"
 #include "reports/page/module/session.h"
 #include "reports/story/result_json.h"
@@ -124,6 +125,12 @@ bool page_inevitable(void)
 bool page_film(double from_ns)
 {
     char *text = page_film_take(&session, from_ns > 0 ? (uint64_t)from_ns : 0);
+    return text ? answer(text, strlen(text)) : fail();
+}
+
+bool page_fields(void)
+{
+    char *text = page_fields_take(&session);
     return text ? answer(text, strlen(text)) : fail();
 }
 #endif

@@ -38,6 +38,8 @@ bool PAGE_EXPORT(page_inevitable)(void);
 /* Only in playground.wasm. Run to the end. Output: the film (film.h), with the messages and timers
  * from `from_ns` on. */
 bool PAGE_EXPORT(page_film)(double from_ns);
+/* The same. Output: the fields (fields.h). */
+bool PAGE_EXPORT(page_fields)(void);
 
 /* Called every few thousand events. */
 void PAGE_IMPORT(host_progress)(double now_ns, double events);

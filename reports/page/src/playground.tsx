@@ -5,6 +5,7 @@ import { LiveLesson, liveLessonAt } from './course/LiveLesson';
 import { readLink } from './link/link';
 import { Front } from './live/Front';
 import { App } from './shell/App';
+import { Catalogue } from './shell/Catalogue';
 import { mount } from './shell/mount';
 import { runs } from './state/runs';
 import { engine, visit } from './state/session';
@@ -28,7 +29,7 @@ function Playground() {
   if (here && view.value === 'lesson') return <LiveLesson fragment={here.fragment} />;
   if (view.value === 'course') return <Course />;
   return (
-    <App>
+    <App start={<Catalogue />}>
       <CourseBar />
     </App>
   );

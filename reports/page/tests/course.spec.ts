@@ -54,12 +54,29 @@ test('an earlier link to a step that is now live opens it there', async ({ reade
   await expect(reader.headline).toContainText('The reader gets the new value');
 });
 
+test('evidence has round numbers, and a task shows its values by name', async ({
+  reader,
+  page,
+}) => {
+  await reader.open('run=fallacies/two_more_copies_cost_money&step=1');
+  await reader.type('PageDown');
+  await expect(page.locator('.evidence')).toContainText(/cost: \$0\.03\d\d$/);
+  await reader.open('run=pacelc/one_region&step=1');
+  await reader.type('PageDown');
+  await expect(page.locator('.evidence')).toContainText(/zone a write latency p50: 8\d\d.µs$/);
+  await reader.open('run=commerce/charge_without_keys&step=1');
+  await reader.type('PageDown');
+  await expect(page.locator('.task')).not.toContainText('as it is');
+  await expect(page.locator('.diagram')).toContainText('Your attempt');
+});
+
 const VIEWS = [
   'live=raft&do=300-write-A-n1_500-split-n1-n2-A_1200-write-B-n4_1400-crash-n5',
   'live=kafka&acks=1&beside=primary&do=300-split-n1-n2-A_400-write-A-n1',
   'live=leaderless&apart=world',
   'run=live/acks&step=9',
   'run=live/one_election_one_write&step=8',
+  'run=clocks/order_without_time&step=2',
   'course',
   'scenarios',
   `run=${LESSON}&step=4`,
@@ -84,7 +101,10 @@ test('axe finds nothing serious', async ({ reader, page }) => {
         }),
       );
       const serious = violations
-        .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+        .filter(
+          ({ id, impact }) =>
+            impact === 'serious' || impact === 'critical' || id === 'heading-order',
+        )
         .map(
           ({ id, nodes }) =>
             `${id}: ${nodes

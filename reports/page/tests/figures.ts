@@ -1,7 +1,9 @@
 // `npm run figures`: measures speeds, and prints each beside its target. Times mean
 // something only on an idle machine, so a missed time is printed and fails nothing.
 
+import { statSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { expect, type Page } from '@playwright/test';
 import { range, sum } from '../src/base/collections';
 import { quantile } from '../src/base/statistics';
 import { SYSTEM_KEYS } from '../src/live/systems';
@@ -16,7 +18,7 @@ function print(what: string, value: number, unit: string, most?: number) {
 }
 
 /** The cpu time of the page and its workers, which other load distorts less than the wall time. */
-async function cpuMs({ page }: Reader): Promise<number> {
+async function cpuMs({ page }: { page: Page }): Promise<number> {
   const session = await page.context().browser()?.newBrowserCDPSession();
   const processes = (await session?.send('SystemInfo.getProcessInfo'))?.processInfo ?? [];
   return (
@@ -182,6 +184,7 @@ test('live cluster', async ({ browser }) => {
     );
   }
   print('from opening the file until the cluster moves', median(opening), 'ms', 1000);
+  print('the playground', statSync(playground()).size / 1000, 'kB', 1600);
 
   async function open(link: string) {
     await page.goto(`file://${playground()}#${link}`);
@@ -207,11 +210,17 @@ test('live cluster', async ({ browser }) => {
       const writes = range(10 * minutes).map((i) => `${6000 * i + 500}-write-A-n1`);
       await open(`live=${system}&do=${writes.join('_')}&t=${60_000 * minutes}`);
       const times = [];
+      const beforeMs = await cpuMs({ page });
       for (let i = 0; i < 15; i++) {
         times.push(await click());
         await page.waitForFunction(() => !document.querySelector('[aria-busy=true]'));
       }
       print(`${system}, from click to picture after ${minutes} min`, median(times), 'ms', mostMs);
+      print(
+        '  cpu time of all threads, with the table',
+        ((await cpuMs({ page })) - beforeMs) / 15,
+        'ms',
+      );
     }
   }
 
@@ -227,5 +236,46 @@ test('live cluster', async ({ browser }) => {
     'nine servers, through writes and an election; the target is 60',
     frames / 10,
     'frames a second',
+  );
+});
+
+// The cluster plays at its own pace here, as it does for a reader.
+test('live cluster, first goals', async ({ browser }) => {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+  const seconds = () => page.evaluate(() => performance.now() / 1000);
+  async function open() {
+    await page.goto('about:blank');
+    await page.goto(`file://${playground()}`);
+  }
+
+  await open();
+  await page.locator('[data-server]', { hasText: 'leader' }).click();
+  await page.locator('[data-server].down').waitFor();
+  print('from opening the file until a leader is killed', 1000 * (await seconds()), 'ms', 10_000);
+
+  await open();
+  let clicks = 0;
+  for (; clicks < 10 && (await page.locator('.stage').count()) < 2; clicks++) {
+    await page.locator('.sentence button.next:not(.early)').click();
+    await page.waitForFunction(() => !document.querySelector('[aria-busy=true]'));
+  }
+  await expect(page.locator('.sentence')).toContainText('CAP theorem');
+  print(`CAP side by side, after ${Math.round(await seconds())} s`, clicks, 'clicks', 5);
+
+  await open();
+  const targets = [
+    button('Kafka'),
+    page.locator('[aria-label=acks]').getByRole('button', { name: '1' }),
+    button('Split'),
+    button('A: Write 1'),
+  ];
+  for (const target of targets) await target.click();
+  await expect(page.locator('h1')).toContainText('it is lost');
+  print(
+    `an acks=1 record is lost, after ${Math.round(await seconds())} s`,
+    targets.length,
+    'clicks',
+    4,
   );
 });

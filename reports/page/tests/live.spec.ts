@@ -119,6 +119,12 @@ test('a burst of clicks, a dead cluster and a full run get a clear answer', asyn
   await expect(reader.part('Outcomes').locator('tbody tr')).toHaveCount(200);
 });
 
+test('the list of keys can be seen', async ({ reader, page }) => {
+  await reader.open('live=raft');
+  await page.getByText('Keys', { exact: true }).click();
+  await expect(page.locator('footer dl')).toBeInViewport({ ratio: 1 });
+});
+
 test('a bad link says what is wrong, above a cluster that works', async ({ reader, page }) => {
   for (const [link, words] of [
     ['live=raft&v=1&do=300-write-A-n1_5', 'cut off'],
@@ -143,6 +149,7 @@ test('on a phone it moves, takes a touch, and waits when it is left alone', asyn
   });
   await page.goto(`file://${playground()}`);
   await expect(server(page, 'n1')).toContainText('leader');
+  await expect(page.getByRole('button', { name: 'Split', exact: true })).toBeInViewport();
   await server(page, 'n1').tap();
   await expect(server(page, 'n1')).toContainText('crashed');
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);

@@ -32,6 +32,9 @@ const VIEWS: Record<string, (reader: Reader) => Promise<void>> = {
     await reader.part('Your prediction').getByRole('button').first().click();
   },
   lesson_clocks_see: (reader) => reader.open('run=clocks/skew_loses_writes&step=3'),
+  lesson_lamport: (reader) => reader.open('run=clocks/order_without_time&step=2'),
+  lesson_order: (reader) => reader.open('run=kafka_clients/no_order_across_partitions&step=2'),
+  lesson_lag: (reader) => reader.open('run=event_sourcing/read_side_scales&step=1'),
   lesson_events: (reader) => reader.open('run=event_sourcing/reader_skips_an_event&step=2'),
   lesson_calls: (reader) => reader.open('run=fallacies/one_of_thirty_fails&step=2'),
   lesson_commerce: (reader) => changed(reader, 'commerce/charge_once'),

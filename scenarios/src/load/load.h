@@ -321,6 +321,8 @@ const char *load_fault_key(uint32_t kind);
 /* Of the kinds that share the key of `first`, the last argument of number `i`, which tells it from
  * the others; NULL if there are fewer. */
 const struct sim_knob *load_variant(uint32_t first, uint32_t i);
+/* What a step's "show" may list; NULL-terminated. */
+extern const char *const load_live_parts[];
 /* By enum sim_partition_shape; NULL-terminated. */
 extern const char *const load_partition_shapes[];
 /* The number that the kind of the selected nodes gives to a name. */

@@ -248,9 +248,9 @@ static const struct sim_knob lesson_step_keys[] = {
     KEY("names", "step_names",
         "Paths of \"set\" and \"knobs\", each with a name for the page. An array also names each "
         "value of a knob, or the two runs of a change on the live cluster."),
-    KEY("show", "live_part+",
-        "The step is shown on the live cluster, with these parts: servers, timers, clients, logs, "
-        "terms, map, dial."),
+    KEY("show", "live_part+", "The step is shown on the live cluster, with these parts."),
+    KEY("draw", "text+", "Fields of the nodes that the playground draws in the diagram."),
+    KEY("messages", "text", "The diagram has only the messages that this search finds."),
     END};
 
 static const struct sim_knob system_keys[] = {

@@ -4,6 +4,9 @@
 
 #define STEPS_MAX 100
 
+const char *const load_live_parts[] = {"servers", "timers", "clients", "logs",
+                                       "terms",   "map",    "dial",    NULL};
+
 static bool is_filled_array(const cJSON *json)
 {
     return cJSON_IsArray(json) && json->child;
@@ -23,19 +26,13 @@ static void load_texts(struct load *l, const struct json_at *at, const char *exp
 
 static void load_parts(struct load *l, const struct json_at *at)
 {
-    static const char *const parts[] = {"servers", "timers", "clients", "logs",
-                                        "terms",   "map",    "dial",    NULL};
-    static const char expected[] =
-        "an array of servers, timers, clients, logs, terms, map and dial";
     if (!is_filled_array(at->json)) {
-        load_expected(l, at, expected);
+        load_expected(l, at, "an array of parts of the live cluster, such as [\"logs\"]");
         return;
     }
     JSON_EACH (part, at) {
-        if (!cJSON_IsString(part.json) || !suggest_is_listed(parts, part.json->valuestring)) {
-            load_expected(l, at, expected);
-            return;
-        }
+        uint32_t number;
+        load_choice(l, &part, "part", load_live_parts, &number);
     }
 }
 
@@ -67,6 +64,8 @@ static void load_member(struct load *l, const struct json_at *at)
         load_pairs(l, at);
     } else if (strcmp(key, "choices") == 0) {
         load_texts(l, at, "an array of answers");
+    } else if (strcmp(key, "draw") == 0) {
+        load_texts(l, at, "an array of names of fields");
     } else if (strcmp(key, "show") == 0) {
         load_parts(l, at);
     } else if (strcmp(key, "correct") == 0) {

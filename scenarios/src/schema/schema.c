@@ -7,6 +7,7 @@
 static void put_lists(cJSON *defs)
 {
     schema_all_names(defs, "cloud", regions_matrices);
+    schema_all_names(defs, "live_part", load_live_parts);
     cJSON *shares =
         write_object(cJSON_GetObjectItemCaseSensitive(defs, "expect_over_seeds"), "properties");
     cJSON *verdicts = write_object(cJSON_GetObjectItemCaseSensitive(defs, "expect"), "properties");

@@ -1,14 +1,20 @@
 // The list of lessons, and the line above a lesson that says where in the course it is.
-import { useEffect } from 'preact/hooks';
+
+import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { sum } from '../base/collections';
 import { Button } from '../base/controls';
-import type { CatalogueEntry } from '../engine/types';
+import { useAsync } from '../base/hooks';
+import type { CatalogueEntry, RunData } from '../engine/types';
 import { compare, goToStep, sequelOf, stepAddress } from '../lesson/Lesson';
 import { Top } from '../live/Frame';
 import { useKeys } from '../live/player';
+import type { Camera } from '../live/shoot';
 import { embedded, lessonStep, prediction, stepNumber } from '../state/place';
 import { unfold } from '../state/playback';
 import { runs } from '../state/runs';
+import { drawData } from '../state/scenes';
+import { engine } from '../state/session';
+import { drawFields, type Field, ORDER, readFields } from './fields';
 import { forgetProgress, lessonOf, lessons, noteStep, reached } from './progress';
 
 const stepsOf = ({ text }: CatalogueEntry): number => JSON.parse(text).steps?.length ?? 0;
@@ -107,6 +113,35 @@ function onClicker(key: string): boolean {
   return true;
 }
 
+let readRun: Camera | undefined;
+
+/** Has the diagram draw the fields that the step names. */
+function Fields({ names }: { names: string[] }) {
+  const shown = runs.value;
+  const { value, error, pending } = useAsync(async () => {
+    readRun ??= engine.camera('fields');
+    const fields = new Map<RunData, Field[]>();
+    for (const run of shown) fields.set(run, readFields(await readRun(run.spec, 0), names));
+    return fields;
+  }, [shown, names]);
+  useLayoutEffect(() => {
+    drawData.value = (pen, scene) =>
+      drawFields(pen, scene, value?.get(scene.run) ?? [], names.includes(ORDER));
+    return () => {
+      drawData.value = undefined;
+    };
+  }, [value]);
+  const missing = names.filter(
+    (name) =>
+      name !== ORDER && value && ![...value.values()].flat().some((field) => field.name === name),
+  );
+  return (
+    <p class="bad" aria-busy={pending} hidden={!error && !missing.length}>
+      {error ?? `No node of this run has the field “${missing[0]}”, which the step draws.`}
+    </p>
+  );
+}
+
 export function CourseBar() {
   const run = runs.value.at(0);
   useKeys(onClicker);
@@ -117,5 +152,10 @@ export function CourseBar() {
   useEffect(() => {
     if (live) location.replace(stepAddress(run.spec.name, stepNumber.value));
   }, [live]);
-  return own ? <Whereabouts scenario={run.spec.name} step={stepNumber.value} /> : null;
+  return (
+    <>
+      {own && <Whereabouts scenario={run.spec.name} step={stepNumber.value} />}
+      {run?.live && step && step.draw.length > 0 && <Fields names={step.draw} />}
+    </>
+  );
 }

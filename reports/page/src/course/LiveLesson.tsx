@@ -9,6 +9,7 @@ import { useAsync } from '../base/hooks';
 import { MS } from '../base/span';
 import { lessonSteps, parseDuration } from '../engine/scenario';
 import type { CatalogueEntry, LessonStep, RunSpec } from '../engine/types';
+import { Choices } from '../lesson/Choices';
 import { Evidence } from '../lesson/Evidence';
 import { sequelOf, stepAddress } from '../lesson/Lesson';
 import { Knob } from '../lesson/Task';
@@ -102,33 +103,6 @@ function LogsNow({ parts }: { parts: string[] }) {
   return film && <Logs film={film} at={now.value} terms={parts.includes('terms')} />;
 }
 
-function Question({
-  step,
-  chosen,
-  onChoose,
-}: {
-  step: LessonStep;
-  chosen?: number;
-  onChoose: (choice: number) => void;
-}) {
-  return (
-    <fieldset class="answers" aria-label="Your prediction">
-      {step.choices.map((text, i) => (
-        <Button
-          key={text}
-          class={chosen === undefined ? '' : i === step.correct ? 'right' : 'wrong'}
-          aria-pressed={i === chosen}
-          aria-disabled={chosen !== undefined}
-          onClick={() => onChoose(i)}
-        >
-          <i aria-hidden="true">{i + 1}</i>
-          {text}
-        </Button>
-      ))}
-    </fieldset>
-  );
-}
-
 function Verdict({ spec, step, sets }: { spec: RunSpec; step: LessonStep; sets: string[] }) {
   const { value, error } = useAsync(
     () => engine.checkTask(step, { spec, nodes: [] }, withSets(spec, sets)),
@@ -151,10 +125,10 @@ function Step({ place }: { place: Place }) {
   const { entry, step, number } = place;
   const { kind } = step;
   const spec = useMemo(() => ({ name: entry.name, sets: [] }), [entry]);
-  const [chosen, setChosen] = useState<number>();
+  const [chosen, setChosen] = useState<number | null>(null);
   const [attempt, setAttempt] = useState<string[]>([]);
   const variants = kind === 'change' ? [[], step.sets] : [kind === 'task' ? attempt : step.sets];
-  const asks = kind === 'predict' && chosen === undefined;
+  const asks = kind === 'predict' && chosen === null;
   const { play, error, ready } = usePlay(place, variants, !asks);
   const sequel = sequelOf(entry.name);
   const last = number === stepsOf(entry).length;
@@ -202,7 +176,9 @@ function Step({ place }: { place: Place }) {
                 setup={{ ...STANDARD, apart: 'world' }}
               />
             )}
-            {kind === 'predict' && <Question step={step} chosen={chosen} onChoose={choose} />}
+            {kind === 'predict' && (
+              <Choices class="answers" {...{ step, chosen }} onChoose={choose} />
+            )}
             {step.knobs.map((knob) => (
               <Knob
                 key={knob.path}
@@ -217,7 +193,7 @@ function Step({ place }: { place: Place }) {
               {kind === 'task' && attempt.length > 0 && (
                 <Verdict {...{ spec, step }} sets={attempt} />
               )}
-              {chosen !== undefined &&
+              {chosen !== null &&
                 chosen >= 0 &&
                 (chosen === step.correct ? <b>Correct. </b> : <b class="bad">No. </b>)}
               {kind !== 'task' && !asks && (told || kind === 'predict') && (

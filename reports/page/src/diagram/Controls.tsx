@@ -1,7 +1,9 @@
 // The row below the diagram: step, play, zoom, form, and the filters.
+
 import { useState } from 'preact/hooks';
 import { Button, Checkbox, Search, Select, setter } from '../base/controls';
 import { MessageClass, type Run } from '../engine/types';
+import { lessonStep } from '../state/place';
 import { playing, togglePlay } from '../state/playback';
 import { scopes, violated } from '../state/runs';
 import {
@@ -72,7 +74,7 @@ function Filters({ run }: { run: Run }) {
 }
 
 export function Controls({ run }: { run: Run }) {
-  const [filtering, setFiltering] = useState(query.peek() !== '');
+  const [filtering, setFiltering] = useState(query.peek() !== (lessonStep.peek()?.messages ?? ''));
   const filtered = query.value !== '' || hiddenClasses.value.length > 0;
   return (
     <>

@@ -31,7 +31,7 @@ import { Story } from './Story';
 import type { Point, Surface } from './surface/surface';
 
 /** The pixels of the first screen that header, headline and scrubber use. */
-const SURROUNDINGS = { desktop: 310, phone: 400, lesson: 30 };
+const SURROUNDINGS = { desktop: 310, phone: 400, lesson: 70 };
 
 function Caption({ run, name }: { run: Run; name: string }) {
   if (concealed.value)
@@ -133,7 +133,10 @@ export function Diagram() {
     <div ref={ref} class="diagram">
       {scenes.map((scene, i) => (
         <figure key={i} style={{ width: phone.value ? scene.width : undefined }}>
-          <Caption run={runs.value[i]} name={headline.value.runNames[i]} />
+          <Caption
+            run={runs.value[i]}
+            name={i && lessonStep.value?.knobs.length ? 'Your attempt' : headline.value.runNames[i]}
+          />
           <div class="picture">
             <Picture scene={scene} run={runs.value[i]} index={i} />
             {scene.steps.length > 0 && <Story scene={scene} run={runs.value[i]} />}

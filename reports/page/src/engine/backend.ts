@@ -1,8 +1,10 @@
 // The work of a worker, which holds one run. remote.ts calls it.
+
 import { unpack } from './block';
 import { toInevitable, toPackedRun, toResult } from './run-data';
 import { Simulator } from './simulator';
 import { decodeTrace, type Head } from './trace';
+import type { Footage } from './types';
 import { EngineError, type Progress } from './types';
 import { abbreviate } from './words';
 
@@ -41,8 +43,8 @@ export class Backend {
     return opened;
   }
 
-  film(job: Job & { fromNs: number }) {
-    return this.load(job).film(job.fromNs);
+  film(job: Job & { what: Footage; fromNs: number }) {
+    return this.load(job).film(job.what, job.fromNs);
   }
 
   async read(block: string) {

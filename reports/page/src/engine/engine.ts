@@ -10,6 +10,7 @@ import { Remote, type WorkerLike } from './remote';
 import { brokenRules, unmetChecks, withExpectation } from './task';
 import { lastEventAt, messagesInFlight, nodeStates } from './time';
 import type { RawResult } from './trace';
+import type { Footage } from './types';
 import {
   type Engine,
   EngineError,
@@ -96,11 +97,11 @@ class PageEngine implements Engine {
     return result;
   }
 
-  camera() {
+  camera(what: Footage = 'film') {
     let remote: Remote | undefined;
     return async (spec: RunSpec, fromNs: number) => {
       if (!remote || remote.closed) remote = new Remote(this.host.spawn());
-      return remote.call('film', { ...(await this.jobOf(spec)), fromNs });
+      return remote.call('film', { ...(await this.jobOf(spec)), what, fromNs });
     };
   }
 

@@ -53,7 +53,10 @@ class TracedOperation implements Operation {
 
   #read() {
     const reader = new Reader(this.#bytes, this.#textAt);
-    this.#texts ??= Array.from({ length: TEXTS }, () => abbreviate(clean(reader.text())));
+    this.#texts ??= Array.from({ length: TEXTS }, () =>
+      // What is still long is an id, such as that of an order.
+      abbreviate(clean(reader.text())).replace(/\b(\d)\d{6,}(\d{3})\b/, '$1…$2'),
+    );
     return this.#texts;
   }
 

@@ -17,6 +17,8 @@ interface Step extends Partial<Record<LessonStep['kind'], string>> {
   terms?: string;
   names?: Record<string, string | string[]>;
   show?: string[];
+  draw?: string[];
+  messages?: string;
   expect?: LessonStep['expect'];
 }
 
@@ -100,6 +102,8 @@ export function lessonSteps(scenario: Scenario): LessonStep[] {
         ]),
       ),
       show: step.show ?? [],
+      draw: step.draw ?? [],
+      messages: limited(step.messages),
       expect: step.expect ?? {},
     };
   });

@@ -1,6 +1,6 @@
 // One instance of simulator.wasm; reports/page/module/module.h documents its interface.
 import { parseCleaned, type RawInevitable, type RawResult } from './trace';
-import { EngineError, type Log, type Progress } from './types';
+import { EngineError, type Footage, type Log, type Progress } from './types';
 import { clean } from './words';
 
 interface Exports {
@@ -15,6 +15,7 @@ interface Exports {
   page_seek(timeNs: number, event: number): number;
   page_inevitable(): number;
   page_film(fromNs: number): number;
+  page_fields(): number;
   page_guarded(call: number): void;
 }
 
@@ -78,8 +79,8 @@ export class Simulator {
   }
 
   /** Only the playground's module has it. */
-  film(fromNs: number): string {
-    return new TextDecoder().decode(this.output(this.wasm.page_film(fromNs)));
+  film(what: Footage, fromNs: number): string {
+    return new TextDecoder().decode(this.output(this.wasm[`page_${what}`](fromNs)));
   }
 
   private output(succeeded: number): Uint8Array {

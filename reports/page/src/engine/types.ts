@@ -41,8 +41,8 @@ export interface Engine {
   open(spec: RunSpec, options?: OpenOptions): Promise<Run>;
   /** Runs without keeping events, which suits a search over seeds. */
   judge(spec: RunSpec, options?: OpenOptions): Promise<Result>;
-  /** For the live cluster: a worker of its own that makes films (reports/page/module/film.h). */
-  camera(): (spec: RunSpec, fromNs: number) => Promise<string>;
+  /** Only in the playground: a worker of its own that makes films, or else reads fields. */
+  camera(what?: Footage): (spec: RunSpec, fromNs: number) => Promise<string>;
   /** Checks the reader's attempt at a task that belongs to the run `base`. */
   checkTask(
     step: LessonStep,
@@ -52,6 +52,9 @@ export interface Engine {
   /** The shell command for a run. `words` are another command than "run", and its options. */
   command(spec: RunSpec, ...words: string[]): string;
 }
+
+/** film.h and fields.h in reports/page/module/ */
+export type Footage = 'film' | 'fields';
 
 export interface OpenOptions {
   /** Stops the worker; the promise rejects with the signal's reason. */
@@ -475,6 +478,9 @@ export interface LessonStep {
   names: Record<string, string[] | undefined>;
   /** The parts of the live cluster, if the step is shown there. */
   show: string[];
+  /** Otherwise: the fields to draw in the diagram, and a search for its messages. */
+  draw: string[];
+  messages: string;
   expect: Record<string, string | number>;
 }
 

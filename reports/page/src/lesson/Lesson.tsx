@@ -9,6 +9,7 @@ import { unfold } from '../state/playback';
 import { runs, specs } from '../state/runs';
 import { engine, open } from '../state/session';
 import { changeWords, splitSet } from '../words/premise';
+import { Choices } from './Choices';
 import { Evidence } from './Evidence';
 import { Task } from './Task';
 import { isQuestion } from './Worksheet';
@@ -21,25 +22,12 @@ export interface StepProps {
 function Predict({ run, step }: StepProps) {
   const chosen = prediction.value;
   function choose(choice: number) {
-    if (chosen !== null) return;
     prediction.value = choice;
     unfold(step.atNs ?? 0);
   }
   return (
     <>
-      <fieldset class="row actions choices" aria-label="Your prediction">
-        {step.choices.map((text, i) => (
-          <Button
-            key={text}
-            class={chosen === null ? '' : i === step.correct ? 'right' : 'wrong'}
-            aria-pressed={i === chosen}
-            aria-disabled={chosen !== null}
-            onClick={() => choose(i)}
-          >
-            {text}
-          </Button>
-        ))}
-      </fieldset>
+      <Choices class="row actions choices" {...{ step, chosen }} onChoose={choose} />
       <p class="reason" role="status">
         {chosen !== null && (
           <>

@@ -19,13 +19,16 @@ interface KnobProps {
   /** The scenario's text, and the reader's changes. */
   text: string;
   sets: string[];
+  /** Its value if the scenario does not give one. */
+  standard?: string;
   onChange: (value: string) => void;
 }
 
-export function Knob({ step, knob: { path, values }, text, sets, onChange }: KnobProps) {
+export function Knob({ step, knob, text, sets, standard, onChange }: KnobProps) {
+  const { path, values } = knob;
   const [label, ...names] = step.names[path] ?? [settingName(path)];
   const value = new Map(sets.map(splitSet)).get(path) ?? '';
-  const given = valueAt(JSON.parse(text), path) ?? 'as it is';
+  const given = valueAt(JSON.parse(text), path) ?? standard ?? 'as it is';
   // The given value is no change.
   const listed = values.map((each) => (each === given && each !== value ? '' : each));
   const options = values.includes(given) ? listed : ['', ...listed];
@@ -79,6 +82,7 @@ function Verdict({ run, step, attempt }: StepProps & { attempt: Run }) {
 
 export function Task({ run, step }: StepProps) {
   const attempt = runs.value.at(1);
+  const settings = run.groups.flatMap((group) => group.settings);
   return (
     <>
       <div class="task">
@@ -87,6 +91,7 @@ export function Task({ run, step }: StepProps) {
             key={knob.path}
             {...{ step, knob }}
             text={run.scenario}
+            standard={settings.find(({ path }) => path === knob.path)?.value}
             sets={changesOf(attempt ?? run)}
             onChange={(value) => changeSetting(attempt ?? run, knob.path, value)}
           />

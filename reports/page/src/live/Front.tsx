@@ -309,26 +309,28 @@ function Footer() {
   const ready = shots.value.length > 0;
   return (
     <footer>
-      <Button class="symbol" aria-label="Previous sentence" onClick={() => stepBy(-1)}>
-        ‹
-      </Button>
-      {!reducedMotion.value && (
-        <Button
-          class={running.value || stageBehind.value ? 'symbol halt' : 'symbol go'}
-          aria-label={running.value ? 'Pause' : 'Play'}
-          onClick={togglePlay}
-        />
-      )}
-      <Button class="symbol" aria-label="Next sentence" onClick={() => stepBy(1)}>
-        ›
-      </Button>
-      <Clock />
-      <Button class="key split" onClick={toggleSplit}>
-        {sideAfter(done.value) ? 'Heal' : 'Split'}
-      </Button>
-      <Button disabled={!actions.length} onClick={undo}>
-        Undo
-      </Button>
+      <span class="transport">
+        <Button class="symbol" aria-label="Previous sentence" onClick={() => stepBy(-1)}>
+          ‹
+        </Button>
+        {!reducedMotion.value && (
+          <Button
+            class={running.value || stageBehind.value ? 'symbol halt' : 'symbol go'}
+            aria-label={running.value ? 'Pause' : 'Play'}
+            onClick={togglePlay}
+          />
+        )}
+        <Button class="symbol" aria-label="Next sentence" onClick={() => stepBy(1)}>
+          ›
+        </Button>
+        <Clock />
+        <Button class="key split" onClick={toggleSplit}>
+          {sideAfter(done.value) ? 'Heal' : 'Split'}
+        </Button>
+        <Button disabled={!actions.length} onClick={undo}>
+          Undo
+        </Button>
+      </span>
       <Choice
         label="A click"
         value={tool.value === 'timeout' && system !== 'raft' ? 'crash' : tool.value}

@@ -231,6 +231,17 @@ function pastOf(shot: Shot, at: number) {
   };
 }
 
+const outlineOf = (shot: Shot) => ({
+  verdicts: verdicts(shot),
+  losses: shot.losses,
+  roles: shot.states.map((states) =>
+    states
+      .map(({ at, status, leads }) => ({ at, role: `${status} ${leads}` }))
+      .filter(({ role }, i, all) => role !== all[i - 1]?.role),
+  ),
+  last: shot.states.map((states) => ({ ...states.at(-1), at: 0 })),
+});
+
 function expectCommandLineToAgree(shot: Shot) {
   const file = temporary('live.json');
   writeFileSync(file, shot.text);
@@ -276,6 +287,9 @@ test.each(range(12))(
     for (const key of SYSTEM_KEYS) {
       const other = await film(key, actions, setup);
       expectCommandLineToAgree(other);
+      // The table's film looks at the servers less often.
+      const brief = await shoot(camera, { system: key, setup, actions });
+      expect(outlineOf(brief), key).toEqual(outlineOf(other));
       expect(JSON.stringify(pairStoryOf([shot, other], setup, actions))).not.toMatch(
         /undefined|NaN|Infinity/,
       );

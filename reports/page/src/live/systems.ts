@@ -157,7 +157,7 @@ export const SYSTEMS: Record<SystemKey, System> = {
     dial: 'mode',
     startMs: 0,
     cruise: 12,
-    aheadMs: 8000,
+    aheadMs: 4000,
   },
   kafka: {
     kind: 'kafka_broker',

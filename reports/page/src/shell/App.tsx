@@ -8,7 +8,6 @@ import { runs } from '../state/runs';
 import { engine, open, type Problem, problem, progress, ready, stop } from '../state/session';
 import { concealed } from '../state/view';
 import { StudyReport } from '../study/StudyView';
-import { Catalogue } from './Catalogue';
 import { Header } from './Header';
 import { RunPage } from './RunPage';
 
@@ -57,7 +56,7 @@ function Banner() {
   );
 }
 
-function Content() {
+function Content({ start }: { start?: ComponentChildren }) {
   const first = runs.value.at(0);
   const [error, recover] = useErrorBoundary((thrown) => console.error(thrown));
   const title = concealed.value ? 'Lesson' : first?.title; // A title may give the answer away.
@@ -71,20 +70,22 @@ function Content() {
   if (progress.value) return null;
   if (problem.value) return <Failure {...problem.value} />;
   if (!ready.value) return <div aria-busy="true" />;
-  return engine.studies.length ? (
-    engine.studies.map((study) => <StudyReport key={study} study={study} />)
-  ) : (
-    <Catalogue />
-  );
+  return engine.studies.length
+    ? engine.studies.map((study) => <StudyReport key={study} study={study} />)
+    : start;
 }
 
-export const App = ({ children }: { children?: ComponentChildren }) => (
+/** `start` is shown while there is no run and no study. */
+export const App = ({
+  children,
+  start,
+}: Partial<Record<'children' | 'start', ComponentChildren>>) => (
   <>
     <Header />
     <Banner />
     <main>
       {children}
-      <Content />
+      <Content start={start} />
     </main>
   </>
 );

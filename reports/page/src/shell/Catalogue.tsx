@@ -107,6 +107,7 @@ export function Catalogue() {
           />
         </label>
       </p>
+      <h2 class="unseen">Lessons and scenarios</h2>
       {!found.length && <p>No scenario matches the search.</p>}
       {lessons.length > 0 && (
         <ShortList label="lessons" items={lessons} countMax={courseLength || 6}>

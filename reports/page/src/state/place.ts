@@ -134,7 +134,6 @@ export function enter(place: Place, opened: Run[]) {
   selection.value = message < run?.messages.count ? { run, message } : null;
   prediction.value = null;
   embedded.value = place.embed ?? false;
-  query.value = place.query ?? '';
   clocks.value = place.clocks ?? (!place.view && opened.some(hasSkew));
   scope.value = scopes.value.find((name) => name === place.scope) ?? scopes.value[0] ?? '';
   if (!opened.length) return;
@@ -144,6 +143,7 @@ export function enter(place: Place, opened: Run[]) {
     ? 0
     : Math.min(place.step ?? 0, opened[0].steps.length);
   const step = lessonStep.value;
+  query.value = place.query ?? step?.messages ?? '';
   curtainNs.value = step?.kind === 'predict' ? (step.atNs ?? 0) : Infinity;
   chooseView(place, step);
   chooseTime(place, step);

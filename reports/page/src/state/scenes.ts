@@ -1,4 +1,5 @@
 // Combines the page's state into what the diagram draws, on the screen and in an export.
+import { signal } from '@preact/signals';
 import { type Frame, layOut } from '../diagram/layout/frame';
 import { storyMoments } from '../diagram/layout/story';
 import type { Scene } from '../diagram/marks/scene';
@@ -15,6 +16,9 @@ import {
   view,
 } from './view';
 
+/** The playground's course sets it. */
+export const drawData = signal<Scene['drawData']>(undefined);
+
 function sceneOf(frame: Frame, index: number): Scene {
   return {
     ...frame,
@@ -26,6 +30,7 @@ function sceneOf(frame: Frame, index: number): Scene {
     query: query.value,
     scope: scope.value,
     clocks: clocks.value,
+    drawData: drawData.value,
   };
 }
 
@@ -34,5 +39,5 @@ export function currentScenes(width: number, height: number, phone: boolean): Sc
     ? [...runs.value.flatMap(storyMoments), differenceNs.value ?? 0]
     : null;
   const stage = { runs: runs.value, view: view.value, folds: folds.value, momentsNs };
-  return layOut({ ...stage, width, height, phone }).map(sceneOf);
+  return layOut({ ...stage, width, height, phone, roomy: !!drawData.value }).map(sceneOf);
 }

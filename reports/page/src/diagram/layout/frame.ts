@@ -18,6 +18,8 @@ export interface Stage {
   momentsNs: number[] | null;
   folds: Folds;
   phone: boolean;
+  /** A few lanes may lie further apart, to leave room for data. */
+  roomy?: boolean;
   /** Pixels for all frames together. Many lanes or steps exceed the height. */
   width: number;
   height: number;
@@ -48,6 +50,8 @@ export interface Frame {
 
 export const NAME_LENGTH_MAX = 16;
 export const ZONE_LENGTH_MAX = 10;
+export const NAME_ROW = 12;
+const NAME_ROWS_MAX = 4;
 export const RIGHT_MARGIN = 8;
 /** What a story's step needs beside its text: the time and the logs in miniature. */
 const STEP_MARGINS = 190;
@@ -108,7 +112,7 @@ function stacked(stage: Stage): Frame[] {
     lanesOf(run, stage.folds, runs.length > 1 ? 9 : 16, unchangedSystems(runs)),
   );
   const room = stage.height - runs.length * (LABEL_ROW + CAPTION_ROW) - LABEL_ROW;
-  const pitch = clamp(room / sum(lanes.map(extent)), 22, 54);
+  const pitch = clamp(room / sum(lanes.map(extent)), 22, stage.roomy ? 84 : 54);
   const scale = scaleOf(stage, gutterOf(runs), width - RIGHT_MARGIN);
   return runs.map((run, i) => {
     const placed = place(lanes[i], LABEL_ROW, pitch);
@@ -118,6 +122,14 @@ function stacked(stage: Stage): Frame[] {
   });
 }
 
+/** Above narrow lanes, names take turns in several rows, so that they need not be cut. */
+export const nameRowsOf = (lanes: Lane[], pitch: number) =>
+  clamp(
+    Math.ceil(Math.max(...lanes.map(({ label }) => textWidth(label, 11.5) + 3)) / pitch),
+    1,
+    NAME_ROWS_MAX,
+  );
+
 /** Time runs down, and runs are side by side within `width`. */
 function upright(stage: Stage, width: number, steps: StoryStep[]): Frame[] {
   const { runs } = stage;
@@ -125,12 +137,15 @@ function upright(stage: Stage, width: number, steps: StoryStep[]): Frame[] {
   const lanes = runs.map((run) =>
     lanesOf(run, stage.folds, Math.max(6, share / 42), unchangedSystems(runs)),
   );
-  const start = LABEL_ROW + (lanes.flat().some((lane) => lane.zone) ? 14 : 2);
+  const pitches = lanes.map((own) => (share - 8) / extent(own));
+  const nameRows = Math.max(...lanes.map((own, i) => nameRowsOf(own, pitches[i])));
+  const start =
+    LABEL_ROW + (nameRows - 1) * NAME_ROW + (lanes.flat().some((lane) => lane.zone) ? 14 : 2);
   const scale = scaleOf(stage, start, stage.height - CAPTION_ROW - 8, steps);
   return runs.map((run, i) => {
     const labelsAxis = i === 0;
     const near = labelsAxis ? TIME_COLUMN : 0;
-    const placed = place(lanes[i], near + 4, (share - 8) / extent(lanes[i]));
+    const placed = place(lanes[i], near + 4, pitches[i]);
     const height = Math.ceil(scale.end) + 8;
     return {
       run,

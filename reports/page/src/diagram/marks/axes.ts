@@ -1,6 +1,7 @@
 // The grid, the times and the names of the lanes.
 import { shorten } from '../../base/format';
-import { NAME_LENGTH_MAX, ZONE_LENGTH_MAX } from '../layout/frame';
+import { clamp } from '../../base/span';
+import { NAME_LENGTH_MAX, NAME_ROW, nameRowsOf, ZONE_LENGTH_MAX } from '../layout/frame';
 import { line, type Type, textWidth } from '../surface/surface';
 import type { Pen, Scene } from './scene';
 
@@ -27,7 +28,8 @@ export function abbreviate(name: string, lengthMax: number): string {
   return name.split(' ×')[0].slice(0, room < 10 ? Math.min(room, 4) : room) + digits;
 }
 
-export function drawLaneNames(pen: Pen, { lanes, scale, pitch, vertical }: Scene) {
+export function drawLaneNames(pen: Pen, { lanes, scale, pitch, vertical, width }: Scene) {
+  const rows = nameRowsOf(lanes, pitch);
   lanes.forEach(({ label, zone, centre, client, system }, i) => {
     const type: Type = { colour: client ? 'secondary' : 'text', size: 12, bold: !client };
     const newZone =
@@ -35,13 +37,13 @@ export function drawLaneNames(pen: Pen, { lanes, scale, pitch, vertical }: Scene
         ? ''
         : shorten(zone, ZONE_LENGTH_MAX);
     if (vertical) {
-      const name = abbreviate(label, Math.floor((pitch - 3) / textWidth('n', 11.5)));
-      pen.text(name.replace(/_$/, ''), [scale.start - 10, centre], {
-        ...type,
-        size: 11,
-        align: 'center',
-      });
-      if (newZone) pen.label(newZone, [scale.start - 24, centre], { ...SMALL, align: 'center' });
+      const name = abbreviate(label, Math.floor((rows * pitch - 3) / textWidth('n', 11.5)));
+      const half = textWidth(name, 11.5) / 2;
+      const top = scale.start - 10 - (i % rows) * NAME_ROW;
+      const across = clamp(centre, half, width - half);
+      pen.text(name, [top, across], { ...type, size: 11, align: 'center', halo: true });
+      const above = scale.start - 12 - rows * NAME_ROW;
+      if (newZone) pen.label(newZone, [above, centre], { ...SMALL, align: 'center' });
     } else {
       pen.text(abbreviate(label, NAME_LENGTH_MAX), [0, centre], type);
       if (newZone) pen.text(newZone, [scale.start - 8, centre], { ...SMALL, align: 'end' });

@@ -32,8 +32,9 @@ export function drawScene(surface: Surface, scene: Scene): Set<Mark> {
     drawRoles(pen, scene);
     drawOperations(pen, scene);
     drawOutages(pen, scene);
-    drawReports(pen, scene);
+    if (!scene.drawData) drawReports(pen, scene);
   });
+  scene.drawData?.(pen, scene);
   drawViolation(pen, scene);
   drawFaultLabels(pen, scene); // First, so that two runs label the same faults.
   drawDifference(pen, scene);

@@ -17,6 +17,8 @@ const CLASS_PAINTS: Record<number, Paint> = {
   [MessageClass.client]: { stroke: 'success' },
 };
 const STUB: Paint = { stroke: 'failure', alpha: 0.8 };
+/** Up to so many lost messages stand out from all others. */
+const FEW_STUBS = 2;
 const CAUSAL: Paint = { stroke: 'text', width: 1.7 };
 const SELECTED: Paint = { stroke: 'text', width: 3 };
 
@@ -74,7 +76,9 @@ export function drawMessages(pen: Pen, scene: Scene) {
   const { arrows, omitted } = arrowsOf(scene);
   const causal = arrows.filter((arrow) => arrow.causal);
   const heads = densityOf(scene) < HEADS_DENSITY_MAX;
-  const fade = clamp(0.5 / Math.sqrt(densityOf(scene)), 0.3, 1) * (causal.length ? 0.6 : 1);
+  const stubs = arrows.filter((arrow) => arrow.stub);
+  const rare = stubs.length > 0 && stubs.length <= FEW_STUBS;
+  const fade = clamp(0.5 / Math.sqrt(densityOf(scene)), 0.3, 1) * (causal.length || rare ? 0.6 : 1);
   const paintOf = (arrow: Arrow) =>
     arrow.stub ? STUB : CLASS_PAINTS[scene.run.messages.class[arrow.message]];
   for (const same of groupBy(
@@ -91,6 +95,14 @@ export function drawMessages(pen: Pen, scene: Scene) {
       heads,
     );
     if (paint === STUB) pen.marks.add('lost or held');
+  }
+  for (const { from, to, message } of rare ? stubs : []) {
+    const { run } = scene;
+    pen.paths([[from, to], ...cross(to, 4.5)], { stroke: 'failure', width: 2.4 });
+    const fate = run.messages.flags[message] & MessageFlag.held ? 'held' : 'lost';
+    const text = `${spaced(run.messageNames[run.messages.name[message]])} ${fate}`;
+    const at: Point = scene.vertical ? [to[0] + 14, to[1]] : [to[0] + 10, to[1]];
+    pen.label(text, at, { colour: 'failure', size: 12, bold: true, halo: true });
   }
   drawArrows(pen, scene, causal, CAUSAL, true);
   if (heads) drawRetransmissions(pen, scene);

@@ -1,6 +1,6 @@
 // Marks that cross the lanes: faults, the violation, the first difference, the selected time.
 import { groupBy, unique } from '../../base/collections';
-import { count, shorten } from '../../base/format';
+import { count, instant, shorten } from '../../base/format';
 import { contains, lengthNs, overlaps } from '../../base/span';
 import type { RunData } from '../../engine/types';
 import { faultLabel } from '../../words/descriptions';
@@ -58,8 +58,10 @@ export function drawFaultLabels(pen: Pen, scene: Scene) {
   if (scene.vertical && scene.width < 250) return;
   for (const faults of together.sort((a, b) => lengthNs(b[0]) - lengthNs(a[0]))) {
     const { fromNs } = faults[0];
-    annotate(pen, scene, fromNs, shorten(faultLabel(scene.run, faults), 48), RED);
-    if (fromNs < scene.scale.view.fromNs) continue;
+    const earlier = fromNs < scene.scale.view.fromNs;
+    const label = shorten(faultLabel(scene.run, faults), 48);
+    annotate(pen, scene, fromNs, earlier ? `${label} at ${instant(fromNs)}` : label, RED);
+    if (earlier) continue;
     const along = scene.scale.pixel(fromNs);
     const edge = scene.vertical ? scene.far : scene.near;
     line(pen, [along, edge - 5], [along, edge + 2], { stroke: 'failure' });

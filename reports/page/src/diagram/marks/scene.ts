@@ -24,6 +24,8 @@ export interface Scene extends Frame {
   /** The partition whose leadership is drawn. */
   scope: string;
   clocks: boolean;
+  /** Draws the data of a lesson, in place of what nodes report. */
+  drawData?: (pen: Pen, scene: Scene) => void;
 }
 
 /** The entries of the legend, in its order. */

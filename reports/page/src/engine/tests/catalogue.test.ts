@@ -8,7 +8,7 @@ import { lessonSteps } from '../scenario';
 import { Simulator } from '../simulator';
 import { withExpectation } from '../task';
 import { decodeTrace } from '../trace';
-import { EventKind, MessageOutcome } from '../types';
+import { EventKind, type LessonStep, MessageOutcome } from '../types';
 import { describeEvent } from '../words';
 import { playground, root } from './program';
 
@@ -70,6 +70,15 @@ test('only scenarios with native code are traces, and each opens', async () => {
   }
 });
 
+/** What takes no thought: the last value of one knob or of all, and the flip of a knob with two. */
+function guessesAt({ knobs }: LessonStep): string[][] {
+  const last = knobs.map(({ path, values }) => `${path}=${values.at(-1)}`);
+  const flips = knobs.flatMap(({ path, values }) =>
+    values.length === 2 ? `${path}=${values[0]}` : [],
+  );
+  return [...(last.length > 1 ? [last] : []), ...[...last, ...flips].map((set) => [set])];
+}
+
 test.each(live.filter(({ hasSteps }) => hasSteps))(
   'the lesson $name is true, and its tasks need their solutions',
   async ({ name, text, course }) => {
@@ -84,13 +93,12 @@ test.each(live.filter(({ hasSteps }) => hasSteps))(
           .soft((await engine.checkTask(byControls, run, changed)).reasons, step.text)
           .toEqual([]);
         expect.soft((await engine.checkTask(step, run, base)).solved, step.text).toBe(false);
-        if (course && step.knobs.length) {
-          const sets = step.knobs.map(({ path, values }) => `${path}=${values.at(-1)}`);
+        for (const sets of guessesAt(step)) {
           const guess = await engine.checkTask(step, run, { name, sets });
-          expect.soft(guess.solved, `the last values pass: ${step.text}`).toBe(false);
-          const names = new Set(step.knobs.flatMap(({ path }) => step.names[path]?.[0] ?? []));
-          expect.soft(names.size, `names of knobs: ${step.text}`).toBe(step.knobs.length);
+          expect.soft(guess.solved, `${sets} passes: ${step.text}`).toBe(false);
         }
+        const names = new Set(step.knobs.flatMap(({ path }) => step.names[path]?.[0] ?? []));
+        expect.soft(names.size, `names of knobs: ${step.text}`).toBe(step.knobs.length);
         for (const { path, values } of step.knobs) {
           for (const value of values) simulator.load(text, [`${path}=${value}`]);
         }
