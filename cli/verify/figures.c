@@ -51,6 +51,7 @@ struct node {
     struct record *records; /* In the order of their values. */
     size_t count, capacity;
     uint64_t open;
+    bool blocks; /* It is ending a transaction. Its next record counts as open. */
     uint64_t down_ns;
     uint64_t sent_ns; /* When it last sent a record since the end of a transaction; 0: never. */
 };
@@ -190,10 +191,25 @@ static void take_retry(struct verify_tally *t, const struct event *e)
     }
 }
 
+static void take_block(struct verify_tally *t, const struct event *e)
+{
+    struct group *g = &t->groups[e->group];
+    t->nodes[e->node].blocks = true;
+    t->nodes[e->node].open++;
+    g->open++;
+    g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
+}
+
 static void take_transaction(struct verify_tally *t, const struct event *e)
 {
+    struct node *n = &t->nodes[e->node];
+    if (n->blocks && n->open > 0) {
+        n->open--;
+        t->groups[e->group].open--;
+    }
+    n->blocks = false;
     t->run->figures[e->group][e->words[0][0] == 'c' ? VERIFY_COMMITTED : VERIFY_ABORTED]++;
-    t->nodes[e->node].sent_ns = 0;
+    n->sent_ns = 0;
 }
 
 /* ---- Consumers ------------------------------------------------------------------------------ */
@@ -313,6 +329,7 @@ static const struct {
     {"acked", 3, false, take_ack},             /* value, partition, offset */
     {"failed", 2, false, take_failure},        /* value, error */
     {"error", 1, false, take_retry},           /* error */
+    {"blocks", 0, false, take_block},          /* */
     {"committed", 0, false, take_transaction}, /* */
     {"aborted", 0, false, take_transaction},   /* */
     {"polled", 3, false, take_poll},           /* topic, partition, first value */

@@ -256,9 +256,8 @@ static void timer_fired(struct load *load, struct sim_env *env, uint32_t timer)
 static void start(struct load *load, struct sim_env *env)
 {
     const uint64_t send_ns = kafka_given_ns(env, KAFKA_TASK_SEND);
-    const uint64_t begin_ns = kafka_given_ns(env, KAFKA_TASK_TRANSACTION);
     load->send_ms = send_ns / SIM_MS;
-    load->transaction_ns = begin_ns ? begin_ns + kafka_ms(env, DURATION) : 0;
+    load->transaction_ns = kafka_given_ns(env, KAFKA_TASK_TRANSACTION);
     if (send_ns > sim_monotonic_ns(env)) {
         sim_timer_set(env, load->timers + TIMER_START, send_ns - sim_monotonic_ns(env));
     } else {

@@ -71,7 +71,9 @@ static bool fits(uint32_t count, uint32_t size_bytes, int64_t limit)
            encoded_bytes(count, size_bytes) <= limit;
 }
 
-/* A batch that has been sent once takes no more records, or its sequence numbers would be wrong. */
+/* A batch that has been sent once takes no more records, or its sequence numbers would be wrong.
+ * In librdkafka each record expires by its own age, which is checked once a second
+ * (rd_kafka_broker_producer_serve). So there a batch that is overdue by a second takes none. */
 bool kafka_producer_takes_more(const struct kafka_producer *p, const struct sim_env *env,
                                const struct kafka_pending *batch, uint32_t size_bytes)
 {
@@ -80,6 +82,8 @@ bool kafka_producer_takes_more(const struct kafka_producer *p, const struct sim_
                 setting(p, env, KAFKA_PRODUCER_BATCH_SIZE)) &&
            (!is_librdkafka(p) ||
             (batch->count < more_setting(p, env, KAFKA_PRODUCER_BATCH_RECORDS) &&
+             sim_monotonic_ns(env) <
+                 batch->created_ns + setting_ns(p, env, KAFKA_PRODUCER_LINGER) + SIM_S &&
              fits(batch->count + 1, batch->size_bytes + size_bytes,
                   setting(p, env, KAFKA_PRODUCER_REQUEST_SIZE))));
 }

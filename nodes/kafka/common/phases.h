@@ -14,7 +14,7 @@ enum kafka_task {
     KAFKA_TASK_HEARTBEAT,   /* Of a broker. */
     KAFKA_TASK_ISR_CHECK,   /* A broker looks for followers that lag. */
     KAFKA_TASK_SEND,        /* A producer's pace begins. It also selects the keys. */
-    KAFKA_TASK_TRANSACTION, /* One of a producer's transactions begins. */
+    KAFKA_TASK_TRANSACTION, /* A producer asks to end a transaction. */
     KAFKA_TASK_START,       /* A consumer starts; its heartbeats and commits follow from that. */
     KAFKA_TASKS             /* Also any other task: with the setting, it first waits a period. */
 };

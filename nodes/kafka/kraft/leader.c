@@ -221,6 +221,19 @@ static void park(struct kafka_quorum *q, struct sim_env *env,
     }
 }
 
+/* An idle controller appends an empty record every 500 ms (KIP-835), which answers all voters at
+ * once. So their timers run out together when it dies, and they often split the vote. */
+static uint64_t deadline_of(const struct kafka_quorum *q, const struct sim_env *env,
+                            const struct sim_event *event, bool is_voter)
+{
+    for (uint32_t i = 0; is_voter && i < q->wait_count; i++) {
+        if (q->waits[i].fetch.replica >= 0 && q->waits[i].node != event->from) {
+            return q->waits[i].deadline_ns;
+        }
+    }
+    return sim_monotonic_ns(env) + WAIT_NS;
+}
+
 static void note_progress(struct kafka_quorum *q, struct sim_env *env,
                           const struct kafka_metadata_fetch *fetch, bool matches)
 {
@@ -252,8 +265,8 @@ void kafka_quorum_serve(struct kafka_quorum *q, struct sim_env *env, const struc
     if (fetch.replica >= 0 && !answer.error) {
         note_progress(q, env, &fetch, logs_match(&answer));
     }
-    const struct kafka_metadata_wait wait = {event->from, sim_monotonic_ns(env) + WAIT_NS,
-                                             q->written, fetch};
+    const struct kafka_metadata_wait wait = {
+        event->from, deadline_of(q, env, event, fetch.replica >= 0), q->written, fetch};
     if (event->message_kind == KAFKA_FETCH_SNAPSHOT) {
         send_snapshot(q, env, event->from, answer);
     } else if (!try_answer(q, env, &wait, false)) {

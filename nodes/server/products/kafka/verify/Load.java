@@ -65,12 +65,15 @@ final class Load {
         long most = node.number("num.records");
         while (sent < most || endsNs >= 0) {
             if (endsNs >= 0 && (Node.nowNs() >= endsNs || failed || sent >= most)) {
+                Node.tell("phase", "transaction");
+                if (sent < most && rate > 0) {
+                    Node.tell("blocks");
+                }
                 endTransaction(producer);
             }
             long due = Math.min(most, due());
             if (transactional && endsNs < 0 && sent < due) {
                 producer.beginTransaction();
-                Node.tell("phase", "transaction");
                 failed = false;
                 endsNs = Node.nowNs() + node.number("transaction.duration.ms") * 1_000_000;
             }
