@@ -119,6 +119,33 @@ test('a burst of clicks, a dead cluster and a full run get a clear answer', asyn
   await expect(reader.part('Outcomes').locator('tbody tr')).toHaveCount(200);
 });
 
+test('Undo brings back the actions that a change has dropped', async ({ reader, page }) => {
+  await reader.open('live=raft&do=300-write-A-n1_500-crash-n5');
+  const rows = reader.part('Outcomes').locator('tbody tr');
+  const changes = [
+    () => reader.press('Start over'),
+    () => page.getByLabel('Number of servers').selectOption('3 servers'),
+    () => reader.type('ArrowLeft', 'ArrowLeft', '2'),
+  ];
+  for (const change of changes) {
+    await change();
+    await expect(reader.part('Outcomes')).not.toContainText('n5 crashes');
+    await reader.press('Undo');
+    await expect(rows).toHaveText([/A writes 1/, 'n5 crashes']);
+  }
+  await reader.type('z', 'z', 'z');
+  await expect(page.getByRole('button', { name: 'Undo' })).toBeDisabled();
+});
+
+test('the keys work while a menu has the focus', async ({ reader, page }) => {
+  await reader.open('live=kafka&servers=9');
+  await expect(page.locator('.sheet .isr').last()).toHaveText('no replica');
+  await page.getByLabel('Number of servers').focus();
+  await page.keyboard.press('3');
+  await expect(lastRow(reader)).toHaveText('n3 crashes');
+  await expect(page.locator('[data-server]')).toHaveCount(9);
+});
+
 test('the list of keys can be seen', async ({ reader, page }) => {
   await reader.open('live=raft');
   await page.getByText('Keys', { exact: true }).click();

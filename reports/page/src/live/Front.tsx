@@ -11,6 +11,7 @@ import {
   adjust,
   ask,
   camera,
+  canUndo,
   choose,
   chosen,
   decide,
@@ -305,7 +306,7 @@ async function study() {
 }
 
 function Footer() {
-  const { system, beside, actions } = situation.value;
+  const { system, beside } = situation.value;
   const ready = shots.value.length > 0;
   return (
     <footer>
@@ -327,7 +328,7 @@ function Footer() {
         <Button class="key split" onClick={toggleSplit}>
           {sideAfter(done.value) ? 'Heal' : 'Split'}
         </Button>
-        <Button disabled={!actions.length} onClick={undo}>
+        <Button disabled={!canUndo.value} onClick={undo}>
           Undo
         </Button>
       </span>

@@ -1,6 +1,7 @@
 // The ends of the servers' logs, with the commit index, or Kafka's high watermark and ISR.
 import { ascending, unique } from '../base/collections';
 import { type Film, has, isLost, leaderAt, statesAt } from './film';
+import { KAFKA_REPLICAS_MAX } from './systems';
 
 const COLUMNS_MAX = 7;
 
@@ -54,7 +55,8 @@ export function Logs({ film, at, terms }: { film: Film; at: number; terms: boole
                   </i>
                 );
               })}
-            {kafka && leader >= 0 && (
+            {kafka && server >= KAFKA_REPLICAS_MAX && <em class="isr">no replica</em>}
+            {kafka && server < KAFKA_REPLICAS_MAX && leader >= 0 && (
               <em class={has(states[leader].inSync, server) ? 'isr' : 'isr bad'}>
                 {has(states[leader].inSync, server) ? 'in sync' : 'out'}
               </em>

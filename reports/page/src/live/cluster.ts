@@ -176,6 +176,20 @@ function change(next: Situation, time?: number) {
   addressTimer = setTimeout(writeAddress, ADDRESS_DELAY_MS);
 }
 
+/** What changes have dropped, for Undo. Each left `kept` actions, and was made at the time `at`. */
+const dropped = signal<{ setup: Setup; actions: Action[]; at: number; kept: number }[]>([]);
+
+/** A change that may drop actions. */
+function rewrite(next: Situation, time?: number) {
+  const { setup, actions } = situation.value;
+  if (actions.some((action) => !next.actions.includes(action)))
+    dropped.value = [
+      ...dropped.value,
+      { setup, actions, at: now.value, kept: next.actions.length },
+    ];
+  change(next, time);
+}
+
 export function writeAddress() {
   clearTimeout(addressTimer);
   if (onPage && situation.value !== FRESH)
@@ -195,7 +209,7 @@ export function enter(fragment: string) {
     problem = `${messageOf(error)} This is a new cluster instead.`;
   }
   onPage = true;
-  films.value = others.value = [];
+  films.value = others.value = dropped.value = [];
   change(found, found.at);
   clearTimeout(addressTimer);
   settles = found.at === undefined && (settles || found.actions.length > 0);
@@ -217,7 +231,7 @@ export function act(deed: Deed, delay = 0) {
     note.value = `A run has at most ${ACTIONS_MAX} actions and ${TIME_MAX_MS / 60_000} minutes. Undo, or start over.`;
     return;
   }
-  change({ ...situation.value, actions: [...done.value, { ...deed, at }] }, at);
+  rewrite({ ...situation.value, actions: [...done.value, { ...deed, at }] }, at);
 }
 
 export function ask(client: Client, does: 'write' | 'read', delay = 0) {
@@ -247,24 +261,30 @@ export function choose(flight: Flight | null) {
 }
 
 export function decide(does: 'drop' | 'delay') {
-  const [{ system, names, hopMs }] = shots.value;
   if (!chosen.value) return;
+  const [{ system, names, hopMs }] = shots.value;
   const { from, to, ordinal, sent, ended } = chosen.value.message;
   const ms = Math.round(ended - sent + 10 * hopMs + 1);
   act({ does, system, from: names[from], to: names[to], ordinal, ms });
 }
 
+export const canUndo = computed(() => situation.value.actions.length + dropped.value.length > 0);
+
 export function undo() {
   const { actions } = situation.value;
   const last = actions.at(-1);
-  if (last)
+  const earlier = dropped.value.at(-1);
+  if (earlier?.kept === actions.length) {
+    dropped.value = dropped.value.slice(0, -1);
+    change({ ...situation.value, setup: earlier.setup, actions: earlier.actions }, earlier.at);
+  } else if (last)
     change({ ...situation.value, actions: actions.slice(0, -1) }, Math.min(last.at, now.value));
 }
 
-export const startOver = () => change({ ...situation.value, actions: [] });
+export const startOver = () => rewrite({ ...situation.value, actions: [] });
 
 /** The last action plays again, with the change. */
-const replay = (changes: Partial<Situation>) => change({ ...situation.value, ...changes });
+const replay = (changes: Partial<Situation>) => rewrite({ ...situation.value, ...changes });
 
 export const showSystem = (system: SystemKey) => replay({ system, beside: undefined });
 export const showBeside = (beside?: SystemKey) => replay({ beside });

@@ -160,6 +160,48 @@ test('the pace gives a 1 ms message and a sentence their time, and shortens a wa
   expect(virtual(watched(1234))).toBeCloseTo(1234);
 });
 
+test.each([
+  [
+    'primary&do=400-crash-n1_3000-restart-n1',
+    'n1 thinks that it is the primary',
+    'n1* is the primary. n3',
+  ],
+  ['primary&mode=sync&do=300-crash-n5', 'but a write waits for all', 'a majority'],
+  [
+    'primary&mode=sync&do=300-crash-n5_400-write-A-n1',
+    '4 of 5 servers, and needs 5',
+    'working primary',
+  ],
+  [
+    'kafka&isr=5&do=300-crash-n5_15000-write-A-n1',
+    'ISR has 4 replicas, and min.insync.replicas is 5',
+    'did not confirm',
+  ],
+  ['kafka&acks=0&do=300-crash-n1_400-write-A-n2', 'found no leader', 'did not confirm'],
+  ['kafka&do=300-split-n1-n2-A_400-read-B-n4', 'A consumer asks nobody', 'no newer write'],
+  ['kafka&do=300-split-controller', 'The brokers go on', 'gives up'],
+  ['kafka&servers=9', 'n2 to n8 fetch', 'The others fetch'],
+  ['raft&do=300-split-A', 'a client that is cut off reaches none', '5 of 5'],
+  ['raft&do=50-crash-n5', 'enough to elect a leader', 'fallen silent'],
+  [
+    'raft&do=300-timeout-n3',
+    'in term 2. You made its timer run out',
+    'n3~ asks for votes in term 2. It has not',
+  ],
+  [
+    'leaderless&w=5&do=300-crash-n5_310-write-A-n1_4000-read-B-n4',
+    'got no answer, but it did happen',
+    'up to date',
+  ],
+])('the story of %s gives the true reason', async (link, right, wrong) => {
+  const { system, setup, actions } = readSituation(`live=${link}`);
+  const story = storyOf(await film(system, actions, setup), setup, actions)
+    .map(({ title, reason }) => `${title} ${reason}`)
+    .join('\n');
+  expect(story).toContain(right);
+  expect(story).not.toContain(wrong);
+});
+
 /** Park and Miller's generator. */
 function dice(seed: number) {
   let state = 7919 * seed;

@@ -54,8 +54,12 @@ export function useClock() {
 export function useKeys(act: (key: string) => boolean) {
   useLayoutEffect(() => {
     function onKey(event: KeyboardEvent) {
-      const owners = event.key === ' ' ? 'select, button, summary, [role=button]' : 'select';
-      const owned = (event.target as Element).matches(owners) && !event.key.startsWith('Page');
+      // A menu keeps the focus after a choice. It gets no digits: "3" would choose three servers.
+      const target = event.target as Element;
+      const owned =
+        event.key === ' '
+          ? target.matches('select, button, summary, [role=button]')
+          : target.matches('select') && /^(Arrow|Escape)/.test(event.key);
       if (!event.ctrlKey && !event.metaKey && !event.altKey && !owned && act(event.key))
         event.preventDefault();
     }

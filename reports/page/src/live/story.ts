@@ -15,7 +15,7 @@ import {
   statesAt,
   verdictOf,
 } from './film';
-import { type Setup, SYSTEMS } from './systems';
+import { KAFKA_REPLICAS_MAX, type Setup, SYSTEMS } from './systems';
 
 export interface Moment {
   at: number;
@@ -40,6 +40,7 @@ class Narrator {
   constructor(
     private readonly film: Film,
     private readonly setup: Setup,
+    private readonly actions: Action[],
   ) {
     this.majority = majorityOf(film.servers);
     this.leader = SYSTEMS[film.system].leader;
@@ -69,7 +70,7 @@ class Narrator {
       ],
       kafka: [
         `${servers} brokers keep a log of the values of x. *n1* leads.`,
-        'The others fetch from it. Those that keep up are the in-sync replicas, the ISR.',
+        `${this.film.servers > KAFKA_REPLICAS_MAX ? `n2 to n${KAFKA_REPLICAS_MAX}` : 'The others'} fetch from it. Those that keep up are the in-sync replicas, the ISR.`,
       ],
     }[this.film.system];
     this.say(0, title, reason);
@@ -78,19 +79,35 @@ class Narrator {
   /** What the system can still do, with these servers together. */
   private prospect(together: number, at: number): string {
     const { film, setup } = this;
-    if (together === 0) return 'No server runs, so nothing can answer. Click one to bring it back.';
+    if (together === 0) return 'No server runs, so none can answer. Click one to bring it back.';
+    if (together === film.servers)
+      return cutOffAt(film, at).includes('controller')
+        ? 'The brokers go on. Without the controller, neither the leader nor the ISR can change.'
+        : 'The servers still reach each other, but a client that is cut off reaches none.';
     if (film.system === 'leaderless')
       return `${this.of(together)} servers can work together. A write needs ${setup.w}, a read ${setup.r}.`;
     if (film.system === 'kafka')
       return 'The controller gives up on a broker only after 9 s without its heartbeat.';
     if (together < this.majority)
       return `At most ${this.of(together)} servers can work together. Electing a ${this.leader} takes ${this.majority}.`;
-    const leader = leaderAt(film, at);
-    return leader >= 0 &&
-      reachOf(film, leader, at).length >= this.majority &&
-      stateAt(film, leader, at).status === 'running'
-      ? `The ${this.leader} still reaches ${this.of(together)} servers, a majority.`
-      : `Nobody is told. The others only notice that the ${this.leader} has fallen silent.`;
+    const leader = leaderAt(film, at - 1e-6);
+    if (leader < 0)
+      return `${this.of(together)} servers can work together, enough to elect a ${this.leader}.`;
+    if (
+      reachOf(film, leader, at).length < this.majority ||
+      stateAt(film, leader, at).status !== 'running'
+    )
+      return `Nobody is told. The others only notice that the ${this.leader} has fallen silent.`;
+    return `The ${this.leader} still reaches ${this.of(together)} servers, ${this.needed(true) > together ? 'but a write waits for all' : 'a majority'}.`;
+  }
+
+  /** How many servers an operation needs, except in Kafka. */
+  private needed(writes: boolean): number {
+    const { film, setup } = this;
+    if (film.system === 'leaderless') return Number(writes ? setup.w : setup.r);
+    if (film.system !== 'primary') return this.majority;
+    if (!writes || setup.mode === 'async') return 1;
+    return setup.mode === 'sync' ? film.servers : this.majority;
   }
 
   private largestGroup = (at: number) =>
@@ -149,11 +166,17 @@ class Narrator {
     const name = film.names[node];
     const reach = reachOf(film, node, at).length;
     const trouble = Math.max(0, ...[...film.cuts].map((cut) => (cut.at <= at ? cut.at : 0)));
+    const forced = this.actions.some(
+      (action) =>
+        action.does === 'timeout' && action.server === name && Math.abs(at - action.at) < 0.01,
+    );
     if (reach >= this.majority) {
       this.say(
         at,
         `~${name}~ asks for votes${film.system === 'raft' ? ` in term ${term}` : ' to replace the primary'}.`,
-        `It has not heard from a ${this.leader} in time. It needs ${this.of(this.majority)} votes, its own included.`,
+        forced
+          ? 'You made its timer run out. Servers that still hear from a leader ignore the request.'
+          : `It has not heard from a ${this.leader} in time. It needs ${this.of(this.majority)} votes, its own included.`,
       );
     } else if (!hopeless.has(trouble)) {
       hopeless.add(trouble);
@@ -165,8 +188,16 @@ class Narrator {
     }
   }
 
-  private leads(node: number, { at }: State) {
+  private leads(node: number, { at, term }: State) {
     const { film } = this;
+    if (leaderAt(film, at) !== node) {
+      this.say(
+        at,
+        `${film.names[node]} thinks that it is the ${this.leader}.`,
+        `It is still in ${film.system === 'raft' ? 'term' : 'epoch'} ${term}, and has not heard of the later election.`,
+      );
+      return;
+    }
     const old = statesAt(film, at).findIndex(({ leads }, other) => leads && other !== node);
     const how = {
       raft: `A majority voted for it. Its heartbeats now keep the others’ timers from running out.`,
@@ -260,18 +291,41 @@ class Narrator {
     return `acks=${setup.acks}: the producer waits for ${{ 0: 'nobody', 1: 'the leader alone' }[setup.acks] ?? 'all in-sync replicas'}.`;
   }
 
-  private failure({ client, begin, end, writes, outcome }: Operation): string {
-    const { film, setup } = this;
+  private failure({ client, begin, end, writes, value, outcome }: Operation): string {
+    const { film } = this;
     const node = film.actors.indexOf(client);
     const reach = Math.min(...[begin, end].map((at) => reachOf(film, node, at).length));
     const doubt = outcome === 'no answer' && writes ? ' The write may still happen.' : '';
-    const needed =
-      film.system === 'leaderless' ? Number(writes ? setup.w : setup.r) : this.majority;
     if (film.system === 'kafka' && reach > 0)
-      return `Kafka did not confirm it within 5 s. ${this.rule(true)}${doubt}`;
-    if (reach < needed)
-      return `${client} reaches ${this.of(reach)} servers, and that is too few.${doubt}`;
+      return `${this.unconfirmed(node, value, end)}${doubt}`;
+    if (reach < this.needed(writes))
+      return `${client} reaches ${this.of(reach)} servers, and ${reach ? `needs ${this.needed(writes)}` : 'that is too few'}.${doubt}`;
     return `${client} did not find ${film.system === 'leaderless' ? 'enough servers' : `a working ${this.leader}`} in time.${doubt}`;
+  }
+
+  /** Why Kafka has not confirmed a record. */
+  private unconfirmed(client: number, value: number, at: number): string {
+    const { film, setup } = this;
+    const leader = leaderAt(film, at);
+    const inSync = reachOf(film, client, at).includes(leader)
+      ? members(stateAt(film, leader, at).inSync).length
+      : Infinity;
+    if (setup.acks === 'all' && inSync < Number(setup.isr))
+      return `The ISR has ${count(inSync, 'replica')}, and min.insync.replicas is ${setup.isr}.`;
+    return (film.held.get(value) ?? Infinity) <= at
+      ? `Kafka did not confirm it within 5 s. ${this.rule(true)}`
+      : 'The producer found no leader that took it within 5 s.';
+  }
+
+  /** Why a read that is not stale has its value. */
+  private fresh({ value, end }: Operation): string {
+    const { film } = this;
+    const write = film.operations.find((each) => each.writes && each.value === value);
+    if (write?.outcome === 'no answer' && write.end <= end)
+      return `${write.client}’s write of ${value} got no answer, but it did happen.`;
+    return film.system === 'kafka'
+      ? 'That is up to date. A consumer asks nobody: it answers from the records that it has fetched.'
+      : 'That is up to date: no newer write had been acknowledged.';
   }
 
   operation(operation: Operation) {
@@ -310,11 +364,7 @@ class Narrator {
           : `A newer write had been acknowledged ${took(staleMs)} before. ${this.rule(false)}`,
       );
     } else {
-      this.say(
-        end,
-        `${client} reads x = ${value} in ${time}.`,
-        'That is up to date: no newer write had been acknowledged.',
-      );
+      this.say(end, `${client} reads x = ${value} in ${time}.`, this.fresh(operation));
     }
   }
 
@@ -322,14 +372,19 @@ class Narrator {
     const { film } = this;
     for (const { at, value, lost } of film.losses) {
       const client = film.operations.find((each) => each.writes && each.value === value)?.client;
-      const leader = film.names[leaderAt(film, at)] ?? `The new ${this.leader}`;
+      const leader = film.names[leaderAt(film, at)];
       if (lost)
         this.say(
           at,
           `${client} was told “ok” for ${value}, and it is !lost!.`,
-          `${leader} leads without it. ${this.rule(true)}`,
+          `${leader ? `${leader} leads without` : `The ${this.leader} that was chosen last lacks`} it. ${this.rule(true)}`,
         );
-      else this.say(at, `${client}’s ${value} is back.`, `${leader} leads now, and still had it.`);
+      else
+        this.say(
+          at,
+          `${client}’s ${value} is back.`,
+          `${leader ?? `A new ${this.leader}`} leads now, and still had it.`,
+        );
     }
   }
 
@@ -350,7 +405,7 @@ const inOrder = (moments: Moment[]) =>
   moments.sort((a, b) => a.at - b.at).filter(({ at }, i) => at !== moments[i + 1]?.at);
 
 export function storyOf(film: Film, setup: Setup, actions: Action[]): Moment[] {
-  const narrator = new Narrator(film, setup);
+  const narrator = new Narrator(film, setup, actions);
   narrator.opening();
   narrator.servers();
   narrator.splits();
