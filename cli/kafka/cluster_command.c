@@ -194,6 +194,7 @@ static bool print_json(const struct cluster *c, struct cluster_findings *finding
     char *copy = assumptions_of(c) ? strdup(assumptions_of(c)) : NULL, *rest = copy;
     cJSON_AddBoolToObject(json, "loss", findings->loss);
     cJSON_AddBoolToObject(json, "outage", findings->outage);
+    cJSON_AddBoolToObject(json, "unfinished", findings->unfinished);
     cJSON *list = cJSON_AddArrayToObject(json, "assumptions");
     for (const char *line; (line = survey_line(&rest));) {
         cJSON_AddItemToArray(list, cJSON_CreateString(line));
@@ -209,7 +210,7 @@ static bool print_json(const struct cluster *c, struct cluster_findings *finding
 
 enum gate { GATE_LOSS, GATE_OUTAGE, GATE_ASSUMPTION, GATE_UNFINISHED, GATES };
 
-/* The value of --fail-on, which may be NULL. */
+/* Adds the conditions of one --fail-on. */
 static bool read_gates(const char *text, bool gates[GATES])
 {
     static const char *const names[GATES] = {"loss", "outage", "assumption", "unfinished"};
@@ -303,25 +304,24 @@ static bool find_group(const char *file, const char *setting, uint32_t *group)
     return good;
 }
 
-/* Releases `sets`. */
-static bool load_changed(struct cluster *c, struct scenario *scenario, const char *file,
-                         struct option_list sets)
+bool cluster_place_sets(const char *file, struct option_list *sets)
 {
-    char **paths = cluster_alloc(sets.count, sizeof *paths);
     bool good = true;
-    for (size_t i = 0; good && i < sets.count; i++) {
-        const char *setting = setting_in(sets.items[i]);
+    for (size_t i = 0; i < sets->count; i++) {
+        const char *setting = setting_in(sets->items[i]);
         uint32_t group = 0;
-        good = !setting || find_group(file, setting, &group);
-        sets.items[i] = paths[i] = with_path(sets.items[i], group);
+        good = good && (!setting || find_group(file, setting, &group));
+        sets->items[i] = with_path(sets->items[i], group);
     }
-    good = good && load(c, scenario, file, sets.items, sets.count);
-    for (size_t i = 0; i < sets.count; i++) {
-        free(paths[i]);
-    }
-    free(paths);
-    free(sets.items);
     return good;
+}
+
+void cluster_release_sets(struct option_list *sets)
+{
+    for (size_t i = 0; i < sets->count; i++) {
+        free((void *)sets->items[i]);
+    }
+    free((void *)sets->items);
 }
 
 #define PLAN_OPTION_COUNT 5
@@ -401,9 +401,8 @@ static bool plan(struct cluster *c, const char *file, const struct plan_options 
 static int examine(int argc, char **argv, bool plans)
 {
     const char *words[3];
-    struct option_list sets = {0};
+    struct option_list sets = {0}, fail_on = {0};
     struct plan_options given = {.rate = 1000};
-    const char *fail_on = NULL;
     bool all = false, json = false, gates[GATES] = {false};
     const struct option_row options[] = {
         {"rate", OPTION_U64, &given.rate, &given.has_rate},
@@ -414,7 +413,7 @@ static int examine(int argc, char **argv, bool plans)
         {"all", OPTION_FLAG, &all, NULL},
         {"set", OPTION_LIST, &sets, NULL},
         {"json", OPTION_FLAG, &json, NULL},
-        {"fail-on", OPTION_TEXT, &fail_on, NULL},
+        {"fail-on", OPTION_LIST, &fail_on, NULL},
         {NULL, OPTION_FLAG, NULL, NULL}};
     if (!options_read(plans ? options : options + PLAN_OPTION_COUNT, argc, argv, words, 2 + plans,
                       2 + plans)) {
@@ -423,7 +422,13 @@ static int examine(int argc, char **argv, bool plans)
     struct scenario scenario = {0};
     struct cluster c = {0};
     struct cluster_findings findings = {.json = json ? cJSON_CreateObject() : NULL};
-    bool good = load_changed(&c, &scenario, words[1], sets) && read_gates(fail_on, gates);
+    bool good = cluster_place_sets(words[1], &sets) &&
+                load(&c, &scenario, words[1], sets.items, sets.count);
+    for (size_t i = 0; good && i < fail_on.count; i++) {
+        good = read_gates(fail_on.items[i], gates);
+    }
+    cluster_release_sets(&sets);
+    free((void *)fail_on.items);
     if (good && !json) {
         print_summary(&c);
     }

@@ -26,6 +26,14 @@ static const char *release_for(int64_t version)
     return version == KAFKA_KRAFT_3_9 ? "3.9.1" : version == KAFKA_KRAFT_4_0 ? "4.0.1" : "default";
 }
 
+static bool is_too_old(const char *release)
+{
+    char *rest;
+    const unsigned long major = strtoul(release, &rest, 10);
+    return rest != release && *rest == '.' &&
+           (major < 3 || (major == 3 && strtoul(rest + 1, NULL, 10) < 9));
+}
+
 static bool find(const char *product, const char *wanted, char version[64])
 {
     struct cache_release release;
@@ -178,6 +186,9 @@ static bool fill_folder(const struct verify *v)
 bool verify_prepare(struct verify *v, const char *wanted)
 {
     const int64_t version = kafka_value(sim_group_node(v->plan, v->brokers), "kafka.version");
+    if (wanted && is_too_old(wanted)) {
+        return errors_add("--release %s: verify plays Kafka from 3.9 on", wanted);
+    }
     struct stat java;
     bool found = stat(JAVA, &java) == 0 ||
                  errors_add("Kafka needs " JAVA ", which is not installed; on Debian, run `apt-get "

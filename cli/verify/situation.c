@@ -69,18 +69,20 @@ static void add_phases(struct option_list *sets, const struct verify *v,
 
 void verify_situation(const struct verify *v, struct verify_run *run)
 {
-    /* Kafka gets the first ones. The others are spent computing, which takes no virtual time. */
+    /* Kafka gets the first ones. From the others goes the time for computing, which takes no
+     * virtual time. A woken broker still waits before it connects to the controller again
+     * (reconnectBackoffMs in KafkaRaftManager.buildNetworkClient). */
     static const char *const drawn[] = {"jvm.start.time", "jvm.kill.time"};
-    static const char *const none[] = {"coordinator.load.time", "metadata.apply.time",
-                                       "resume.metadata.time"};
-    const size_t times = sizeof drawn / sizeof *drawn + sizeof none / sizeof *none;
+    static const char *const fixed[] = {"coordinator.load.time=0s", "metadata.apply.time=0s",
+                                        "resume.metadata.time=50ms"};
+    const size_t times = sizeof drawn / sizeof *drawn + sizeof fixed / sizeof *fixed;
     struct option_list *sets = &run->situation;
     sets->items = (const char **)cluster_alloc(v->plan->group_count + times, sizeof(char *));
     for (size_t i = 0; i < sizeof drawn / sizeof *drawn; i++) {
         add(sets, v->brokers, "%s=%" PRId64 "us", drawn[i], verify_drawn(v, drawn[i]).low / 1000);
     }
-    for (size_t i = 0; i < sizeof none / sizeof *none; i++) {
-        add(sets, v->brokers, "%s=0s", none[i]);
+    for (size_t i = 0; i < sizeof fixed / sizeof *fixed; i++) {
+        add(sets, v->brokers, "%s", fixed[i]);
     }
     for (uint32_t g = 0; g < v->plan->group_count; g++) {
         if (g != v->controllers) {

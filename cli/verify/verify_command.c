@@ -13,6 +13,7 @@
 
 struct request {
     const char *words[2];
+    const char *file;
     const char *seeds;
     const char *release;
     const char *log;
@@ -33,11 +34,7 @@ static void begin_runs(struct verify_runs *runs, const struct sim_plan *plan, ui
 static void release_runs(struct verify_runs *runs)
 {
     for (size_t i = 0; i < runs->count; i++) {
-        const struct option_list *sets = &runs->runs[i].situation;
-        for (size_t k = 0; k < sets->count; k++) {
-            free((void *)sets->items[k]);
-        }
-        free((void *)sets->items);
+        cluster_release_sets(&runs->runs[i].situation);
         free(runs->runs[i].figures);
     }
     free(runs->runs);
@@ -54,9 +51,11 @@ static bool load(const struct request *request, struct scenario *scenario,
             i < request->sets.count ? request->sets.items[i] : more->items[i - request->sets.count];
     }
     sets.items[sets.count++] = "checks=all"; /* The figures belong to checks. */
-    const char *file = catalogue_scenario(request->words[1]);
-    const bool good = file && options_load(scenario, file, &sets);
+    const bool good = options_load(scenario, request->file, &sets);
     free((void *)sets.items);
+    if (!good && !options_is_scenario(request->file)) {
+        errors_add("expected a scenario, such as `fallacy kafka import` writes");
+    }
     return good;
 }
 
@@ -123,15 +122,21 @@ int command_kafka_verify(int argc, char **argv)
     if (!options_read(options, argc, argv, request.words, 2, 2)) {
         return EXIT_INPUT;
     }
+    request.file = catalogue_scenario(request.words[1]);
+    if (!request.file) {
+        free((void *)request.sets.items);
+        return EXIT_INPUT;
+    }
     struct scenario scenario = {0};
     int code = EXIT_INPUT;
-    if (options_seeds(request.seeds, &request.first, &request.last) &&
+    if (cluster_place_sets(request.file, &request.sets) &&
+        options_seeds(request.seeds, &request.first, &request.last) &&
         (request.last - request.first < SEEDS_MAX ||
          errors_add("--seeds: at most %d, because each takes a minute or more", SEEDS_MAX)) &&
         load(&request, &scenario, &(struct option_list){0})) {
         code = play(&request, &scenario);
     }
     scenario_release(&scenario);
-    free((void *)request.sets.items);
+    cluster_release_sets(&request.sets);
     return code;
 }

@@ -492,6 +492,7 @@ Test(kafka_cluster, fails_only_on_the_conditions_that_are_named)
     EXPECT_EXIT(2, WHAT_IF " --fail-on loss,", "expected loss, outage");
     EXPECT_EXIT(0, PLAN " --fail-on loss");
     EXPECT_EXIT(1, PLAN " --fail-on loss,outage", "there is an outage");
+    EXPECT_EXIT(1, PLAN " --fail-on outage --fail-on loss", "there is an outage");
     GIVEN(HEADER(1) PARTITION(0, "1 Replicas: 1 Isr: 1\n"), "", "destroy 1");
     EXPECT_EXIT(0, IMPORT_GIVEN " --version 3.9");
     EXPECT_EXIT(1, WHAT_IF " --fail-on outage");

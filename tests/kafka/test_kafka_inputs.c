@@ -245,6 +245,8 @@ Test(kafka_inputs, names_the_cause_and_the_remedy_of_bad_input)
         {SERVICE "    env_file: absent\n", ":4: cannot read this env_file"},
         {SERVICE "    extends: other\n", "`docker compose config`"},
         {"services:\n  db: {image: postgres}\n", "found no Kafka server"},
+        {"services:\n  k: {build: ., volumes: [a:/server.properties]}\n",
+         "those server.properties"},
         {"services:\n  k: {image: 'apache/kafka:4.0.0', environment: "
          "[KAFKA_ZOOKEEPER_CONNECT=z]}\n",
          "has no ZooKeeper mode"},

@@ -89,6 +89,8 @@ Test(kafka_runbooks, calculates_the_time_from_the_sizes_and_the_slowest_broker)
     EXPECT_EXIT(0, TIMED " --partition-size 70MB --json", "\"duration_s\":", "160,");
     write_file("steps", "add 4\nreassign m throttle 3 MB/s\n");
     EXPECT_EXIT(1, TIMED " --fail-on unfinished", "may never finish");
+    EXPECT_EXIT(0, TIMED " --json", "\"unfinished\":\ttrue");
+    EXPECT_EXIT(0, TIMED " --json --rate 1", "\"unfinished\":\tfalse");
 }
 
 Test(kafka_runbooks, a_move_waits_for_a_broker_that_is_down)

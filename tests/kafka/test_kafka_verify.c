@@ -170,3 +170,24 @@ Test(kafka_verify, the_situation_has_the_last_phases_before_the_first_fault, .in
     }
     free((void *)sets->items);
 }
+
+/* Kafka 4.1.1 inside the simulator lost 1,506 records here. */
+Test(kafka_verify, in_the_situation_a_woken_leader_still_acknowledges_its_backlog)
+{
+    const char *file = "tests/kafka/real/pause_leader_acks_1.json";
+    cr_assert_eq(scenario_load(&scenario, file, NULL, 0), SIM_OK);
+    v = (struct verify){.plan = &scenario.plan};
+    verify_run_init(&model, v.plan);
+    verify_run_init(&real, v.plan);
+    cr_assert(verify_is_playable(&v, file) && verify_run_model(&v, v.plan, 1, NULL));
+    verify_situation(&v, &real);
+    struct scenario placed;
+    cr_assert_eq(scenario_load(&placed, file, real.situation.items, real.situation.count), SIM_OK);
+    cr_assert(verify_run_model(&v, &placed.plan, 1, &model));
+    const uint64_t lost = model.figures[PRODUCERS][VERIFY_ACKED_LOST];
+    cr_expect(verify_agrees(false, lost, (const uint64_t[]){1506}, 1), "%llu",
+              (unsigned long long)lost);
+    scenario_release(&placed);
+    cluster_release_sets(&real.situation);
+    end();
+}

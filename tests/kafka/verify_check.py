@@ -64,6 +64,13 @@ def test_bad_options():
     refused([SCENARIO, "--seeds", "5..1"], "--seeds")
     refused([SCENARIO, "--seeds", "1..100000"], "at most 1000")
     refused(["none.json"], "none.json")
+    refused([SCENARIO, "--trust", "--release", "3.8.1"], "from 3.9 on")
+    refused([SCENARIO, "--trust", "--release", "3.9.0"], "servers get kafka 3.9.0`")
+    refused([SCENARIO.parents[2] / "scenarios/kafka/K33/compose.yml", "--trust"], "`fallacy kafka import`")
+
+
+def test_a_broker_setting_needs_no_path():
+    refused([SCENARIO, "--trust", "--set", "producer_byte_rate=1000"], "cannot play", "producer_byte_rate")
 
 
 def long_kafka_confirms_a_loss():

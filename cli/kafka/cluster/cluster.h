@@ -201,4 +201,12 @@ uint64_t cluster_harm_rank(struct cluster_harm harm); /* Greater is worse; 0: no
  * findings are about the losses of one broker or one zone. */
 void cluster_what_if(const struct cluster *c, bool all, struct cluster_findings *findings);
 
+/* ---- ../cluster_command.c ------------------------------------------------------------------ */
+
+struct option_list;
+/* Replaces the values of --set by copies in which each broker setting has its path in the scenario
+ * `file`. False after a message. Release them in either case. */
+bool cluster_place_sets(const char *file, struct option_list *sets);
+void cluster_release_sets(struct option_list *sets);
+
 #endif

@@ -276,7 +276,8 @@ static bool read_documents(struct survey *s, const char *file, const char *text)
                       "found no Kafka server or topic; expected a compose file with a Kafka "
                       "service, Strimzi's Kafka, KafkaNodePool or KafkaTopic, or the "
                       "output of `kcat -L -J`. If the cluster is in several files, import "
-                      "the output of `docker compose config` or `helm template`"));
+                      "the output of `docker compose config` or `helm template`. If its servers "
+                      "mount their settings, import those server.properties"));
 }
 
 /* A pasted command may precede JSON. Its lines become blank, so that the others keep their numbers.
