@@ -238,6 +238,7 @@ static const struct sim_tell_info tells[CLOCKS_TELL_COUNT] = {
 static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
 {
     const struct clocks *c = state;
+    out[3] = (struct sim_drawn_field){c->offsets ? "offset" : NULL, 1, {c->offsets - 1}, 0};
     if (c->events == 0) {
         return;
     }
