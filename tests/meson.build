@@ -217,7 +217,7 @@ if not get_option('core_only')
   test('untidy', find_program('python3'), args: files('untidy_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
   test('released', find_program('python3'), args: [files('released_check.py'), meson.project_build_root()],
-    protocol: 'tap', suite: ['short', 'plain'], timeout: 600, priority: 1, env: tests_env)
+    protocol: 'tap', suite: ['long', 'plain'], timeout: 600, priority: 1, env: tests_env)
   servers = [files('servers/servers_check.py'), fallacy_exe]
   test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 300,
     suite: ['short', 'plain'], priority: 1, env: tests_env)

@@ -393,8 +393,8 @@ static void review_history(const struct sim_plan *plan, uint32_t group, struct s
     if (imported && node->settings[KAFKA_SET_START_TIME].high ==
                         sim_setting_standard(node, KAFKA_SET_START_TIME).high) {
         review->warn(review, "jvm.start.time",
-                     "the run starts with empty logs, so a broker that was killed returns sooner "
-                     "than yours, which must first recover their logs; add that time here");
+                     "the run starts with empty logs, so after a crash or kill a broker returns "
+                     "sooner than yours, which must first recover their logs; add that time here");
     }
 }
 
