@@ -257,8 +257,6 @@ static bool put_operations(struct film *f)
         const struct sim_history_row *row = &rows[i];
         const bool writes = row->operation.function == SIM_WRITE;
         const bool gave_up = row->outcome == SIM_OUTCOME_INFO;
-        /* A read that times out counts as failed, although nobody has refused it. */
-        const bool silent = row->outcome == SIM_OUTCOME_FAIL && row->server == SIM_NOBODY;
         const uint64_t end_ns = gave_up && row->result ? row->result : row->return_ns;
         (void)fprintf(f->out,
                       "[\"operation\",%" PRIu32 ",%d,%" PRIu64 ",%" PRIu64 ",%" PRId64 ",%" PRIu32
@@ -267,8 +265,8 @@ static bool put_operations(struct film *f)
                       writes    ? row->operation.value
                       : gave_up ? 0
                                 : row->result,
-                      row->invoke_ns, end_ns == SIM_NEVER ? -1 : (int64_t)end_ns,
-                      silent ? SIM_OUTCOME_INFO : row->outcome, stale_ns[i]);
+                      row->invoke_ns, end_ns == SIM_NEVER ? -1 : (int64_t)end_ns, row->outcome,
+                      stale_ns[i]);
     }
     free(stale_ns);
     return true;

@@ -66,13 +66,6 @@ test('a write on the small side of a split has four different outcomes', async (
   ]);
 });
 
-test('a read from a dead cluster gets no answer, and is not refused', async () => {
-  const crashes = serverNames(5).map((server): Action => ({ at: 300, does: 'crash', server }));
-  const read: Action = { at: 400, does: 'read', client: 'A', server: 'n1' };
-  for (const system of ['raft', 'leaderless', 'primary'] as const)
-    expect(verdicts(await film(system, [...crashes, read]))).toEqual(['no answer']);
-});
-
 describe('what the kinds declare', () => {
   test('a Raft timer shows its range, then its deadline, at which the server campaigns', async () => {
     const { timers, states } = await film('raft', []);
