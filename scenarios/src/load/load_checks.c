@@ -117,7 +117,8 @@ static void load_bound(struct load *l, const struct json_at *at, const struct si
     struct sim_bound bound = {.relation = SIM_EQUAL};
     char problem[UNITS_PROBLEM_MAX];
     uint32_t group;
-    if (cJSON_IsNumber(at->json) && info.unit == SIM_UNIT_COUNT) {
+    /* Zero needs no unit. */
+    if (cJSON_IsNumber(at->json) && (info.unit == SIM_UNIT_COUNT || at->json->valuedouble == 0)) {
         if (!load_count(l, at, 0, JSON_INTEGER_MAX, &bound.value)) {
             return;
         }
