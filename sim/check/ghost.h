@@ -353,6 +353,7 @@ bool sim_ghost_durable_last(const struct sim_checks *checks, uint32_t node,
 
 /* ---- election.c: I1, I2, I3, I6, I14 -------------------------------------------------------- */
 void sim_check_election(struct sim_checks *checks, uint32_t node, const struct sim_view *view);
+void sim_check_corrupt_hard_state(struct sim_checks *checks, uint32_t node);
 void sim_check_hard_state(struct sim_checks *checks, uint32_t node, struct sim_label label);
 
 /* ---- disruption.c: I23 ----------------------------------------------------------------------- */
@@ -403,7 +404,8 @@ bool sim_ghost_copy_voters(struct sim_world *world, struct sim_ghost_voters to[2
 /* ---- continuity.c: I17 ----------------------------------------------------------------------- */
 void sim_check_durable_log(struct sim_checks *checks, uint32_t node, enum sim_durable_kind kind,
                            uint64_t position, const struct sim_label *label);
-void sim_check_disk(struct sim_checks *checks, uint32_t node);       /* After a sync or a crash. */
+void sim_check_disk(struct sim_checks *checks, uint32_t node); /* After a sync or a crash. */
+void sim_check_corrupt_log(struct sim_checks *checks, uint32_t node);
 void sim_check_disk_left(struct sim_checks *checks, uint32_t node);  /* At a crash, */
 void sim_check_disk_found(struct sim_checks *checks, uint32_t node); /* and at a boot. */
 /* Is the record at an index corrupt, and still on the disk? */

@@ -311,6 +311,7 @@ void sim_host_boot(struct sim_world *world, uint32_t node)
     env->incarnation++;
     if (env->incarnation > 1 && sim_disk_restart(env->disk)) {
         env->data_lost_ns = world->now_ns;
+        sim_checks_corrupted(env->checks, node);
     }
     sim_world_record(world, SIM_REC_BOOT, node, SIM_NOBODY, 0, 0, env->incarnation, 0);
     if (env->plan->host.clock.sync_interval_ns) {
@@ -389,12 +390,12 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
         world->out_of_memory = true;
         return;
     }
+    env->up = false; /* The machine flushes, so checks do not blame the node for the order. */
     for (uint32_t pending = env->syncs_pending + 1; pending > 0; pending--) {
         uint64_t token;
         uint32_t records;
         (void)sim_disk_finish_sync(env->disk, &token, &records);
     }
-    env->up = false;
     env->down_ns = world->now_ns;
     forget_volatile(world, env);
     (void)sim_disk_crash(env->disk); /* A lying disk still loses writes. */

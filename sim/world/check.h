@@ -72,6 +72,8 @@ void sim_checks_handed_over(struct sim_checks *checks, uint32_t node, uint32_t t
 void sim_checks_ended(struct sim_checks *checks, const struct sim_history_row *row);
 /* A node has called sim_tell(). */
 void sim_checks_told(struct sim_checks *checks, const struct sim_told *told);
+/* A record on the disk of a node has become corrupt, just before the node starts. */
+void sim_checks_corrupted(struct sim_checks *checks, uint32_t node);
 /* A node has crashed or left, and its disk has lost its unsynced changes. */
 void sim_checks_crashed(struct sim_checks *checks, uint32_t node);
 /* A node's code failed: signal or reason in words. Its state is no longer inspected. */

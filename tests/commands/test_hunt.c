@@ -58,6 +58,9 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "sweep tests/raft/torn_during_repair.json --seeds 1..40 --jobs 1");
     EXPECT_EXIT(0, "run tests/raft/write_error_at_boot.json", "n1 halts");
     EXPECT_EXIT(0, "run tests/raft/readded_during_snapshot.json");
+    EXPECT_EXIT(0, "run tests/raft/killed_at_start_with_corrupt_entry.json");
+    EXPECT_EXIT(0, "run tests/raft/shut_down_after_failed_sync.json");
+    EXPECT_EXIT(0, "run tests/raft/only_copy_of_term_corrupt.json");
 }
 
 Test(hunt, finds_the_bug_of_a_process)

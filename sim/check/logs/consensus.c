@@ -125,6 +125,14 @@ void sim_checks_durable(struct sim_checks *checks, uint32_t node, enum sim_durab
     }
 }
 
+void sim_checks_corrupted(struct sim_checks *checks, uint32_t node)
+{
+    if (node < checks->node_count && checks->nodes[node].group) {
+        sim_check_corrupt_log(checks, node);
+        sim_check_corrupt_hard_state(checks, node);
+    }
+}
+
 void sim_checks_crashed(struct sim_checks *checks, uint32_t node)
 {
     if (node >= checks->node_count || !checks->nodes[node].group) {

@@ -74,6 +74,12 @@ bool sim_check_rotten(const struct sim_ghost_node *ghost, uint64_t index)
     return listed(&ghost->rotten, index);
 }
 
+void sim_check_corrupt_log(struct sim_checks *checks, uint32_t node)
+{
+    struct sim_ghost_node *ghost = &checks->nodes[node];
+    list_unreadable(checks, node, &ghost->rotten, &ghost->unreadable);
+}
+
 void sim_check_disk_left(struct sim_checks *checks, uint32_t node)
 {
     struct sim_ghost_node *ghost = &checks->nodes[node];
@@ -255,7 +261,7 @@ void sim_check_disk_found(struct sim_checks *checks, uint32_t node)
         return;
     }
     sim_ghost_note_wipe(checks, node);
-    list_unreadable(checks, node, &ghost->rotten, &ghost->unreadable);
+    sim_check_corrupt_log(checks, node);
     ghost->suspect = 0;
     ghost->gap = false;
     ghost->past_hole = 0; /* A sync at boot completes the writes of the killed process. */

@@ -30,6 +30,8 @@
 
 #include <inttypes.h>
 
+#define VOTE_LOST UINT64_MAX /* In `votes`: its only copy has become corrupt. */
+
 /* ---- I1, I6: a node becomes leader ------------------------------------------------------ */
 
 static void check_sole_leader(struct sim_checks *checks, uint32_t node, uint64_t term)
@@ -157,7 +159,7 @@ static void check_vote(struct sim_checks *checks, uint32_t node, uint64_t term, 
     struct sim_ghost_map *votes = &ghost->group->votes;
     const uint64_t key = voter_key(node, ghost);
     const uint64_t before = sim_ghost_get(votes, key, term);
-    if (before == 0) {
+    if (before == 0 || before == VOTE_LOST) {
         if (vote != 0) {
             sim_check_exercise(checks, SIM_CHECK_ONE_VOTE_PER_TERM);
             (void)sim_ghost_put(checks->world, votes, key, term, vote);
@@ -178,6 +180,24 @@ static void check_vote(struct sim_checks *checks, uint32_t node, uint64_t term, 
                           "%s voted for %s in term %" PRIu64 " and then for %s", name, first, term,
                           sim_check_node_name(checks, (uint32_t)(vote - 1)));
     }
+}
+
+/* A failed sync may keep only the first copy of the hard state. If that becomes corrupt, the node
+ * rightly goes on from the second, and has promised nothing newer. */
+void sim_check_corrupt_hard_state(struct sim_checks *checks, uint32_t node)
+{
+    struct sim_ghost_node *ghost = &checks->nodes[node];
+    const struct sim_disk *disk = checks->world->nodes[node].disk;
+    const uint32_t file = ghost->consensus->hard_file;
+    struct sim_label copy;
+    if (sim_disk_durable_label(disk, file, 0, &copy) ||
+        !sim_disk_durable_label(disk, file, 1, &copy) || copy.a > ghost->durable_term) {
+        return;
+    }
+    (void)sim_ghost_put(checks->world, &ghost->group->votes, voter_key(node, ghost),
+                        ghost->durable_term,
+                        copy.a == ghost->durable_term && copy.b ? copy.b : VOTE_LOST);
+    ghost->durable_term = copy.a;
 }
 
 void sim_check_hard_state(struct sim_checks *checks, uint32_t node, struct sim_label label)
