@@ -16,7 +16,7 @@ struct record {
     uint64_t value;
     int64_t offset;
     const struct kafka_topic *topic;
-    uint32_t partition; /* Once it is acknowledged. */
+    uint32_t partition; /* Once its producer has told it; else SIM_NOBODY. */
     enum fate fate;
     kafka_set stored, twice; /* The brokers that have it at the end, and that have it again. */
 };
@@ -36,6 +36,8 @@ struct partition {
 
 struct share { /* A partition, as a group of consumers reads it. */
     uint64_t read_ns;
+    uint64_t *polls_ns; /* The times of all polls. */
+    size_t poll_count, poll_capacity;
     uint8_t *done; /* By offset. */
     size_t done_count;
 };
@@ -134,8 +136,9 @@ static void take_send(struct verify_tally *t, const struct event *e)
         n->capacity = 2 * n->capacity + 1024;
         n->records = grow(n->records, n->count, n->capacity, sizeof *n->records);
     }
-    n->records[n->count++] =
-        (struct record){.value = number_of(e, 1), .topic = verify_topic(t->v, e->words[2])};
+    n->records[n->count++] = (struct record){.value = number_of(e, 1),
+                                             .topic = verify_topic(t->v, e->words[2]),
+                                             .partition = SIM_NOBODY};
     n->open++;
     g->open++;
     g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
@@ -177,7 +180,11 @@ static void take_ack(struct verify_tally *t, const struct event *e)
 
 static void take_failure(struct verify_tally *t, const struct event *e)
 {
-    if (end_record(t, e, FAILED)) {
+    struct record *r = end_record(t, e, FAILED);
+    if (r) {
+        if (e->count > 3 && number_of(e, 3) < r->topic->partitions) {
+            r->partition = r->topic->first + (uint32_t)number_of(e, 3);
+        }
         t->run->figures[e->group][VERIFY_GIVEN_UP]++;
         t->groups[e->group].failed_ns = e->now_ns;
         verify_note_error(t->run, e->words[2]);
@@ -224,6 +231,11 @@ static void take_poll(struct verify_tally *t, const struct event *e)
         raise_figure(t, e->group, VERIFY_READ_GAP,
                      s->read_ns && since_ns < e->now_ns ? e->now_ns - since_ns : 0);
         s->read_ns = e->now_ns;
+        if (s->poll_count == s->poll_capacity) {
+            s->poll_capacity = 2 * s->poll_capacity + 64;
+            s->polls_ns = grow(s->polls_ns, s->poll_count, s->poll_capacity, sizeof *s->polls_ns);
+        }
+        s->polls_ns[s->poll_count++] = e->now_ns;
     }
 }
 
@@ -327,7 +339,7 @@ static const struct {
 } events[] = {
     {"send", 2, false, take_send},             /* value, topic */
     {"acked", 3, false, take_ack},             /* value, partition, offset */
-    {"failed", 2, false, take_failure},        /* value, error */
+    {"failed", 2, false, take_failure},        /* value, error, perhaps the partition */
     {"error", 1, false, take_retry},           /* error */
     {"blocks", 0, false, take_block},          /* */
     {"committed", 0, false, take_transaction}, /* */
@@ -423,7 +435,7 @@ static kafka_set keepers_of(const struct verify_tally *t, const struct office *l
 static void judge_record(struct verify_tally *t, uint32_t group, const struct record *r)
 {
     uint64_t *figures = t->run->figures[group];
-    if (r->fate != ACKED && r->fate != SENT) {
+    if ((r->fate != ACKED && r->fate != SENT) || r->partition == SIM_NOBODY) {
         figures[VERIFY_DUPLICATED] += r->twice != 0;
         return;
     }
@@ -468,17 +480,35 @@ static bool reads(const struct sim_plan *plan, uint32_t group, const struct kafk
     return false;
 }
 
-/* A record that was sent after the last poll of its partition has waited until the end. */
-static void judge_unread(struct verify_tally *t, const struct record *r)
+static size_t polls_until(const struct share *s, uint64_t at_ns)
+{
+    size_t low = 0;
+    for (size_t high = s->poll_count; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        if (s->polls_ns[middle] <= at_ns) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* Consumers wait from a record's send() to the next poll of its partition, or to the end, even if
+ * the record never arrives. The wait for the first poll is the start-up. */
+static void judge_wait(struct verify_tally *t, const struct record *r)
 {
     const struct sim_plan *plan = t->v->plan;
     const uint64_t sent_ns = r->value & TIME_MASK;
-    const uint32_t partition =
-        r->fate == ACKED || r->fate == SENT ? r->partition : likely_partition(t, r->topic);
-    for (uint32_t g = 0; g < plan->group_count; g++) {
-        const uint64_t read_ns = t->groups[g].shares[partition].read_ns;
-        if (sent_ns > read_ns && sent_ns < plan->duration_ns && reads(plan, g, r->topic)) {
+    const bool known = r->partition != SIM_NOBODY;
+    const uint32_t partition = known ? r->partition : likely_partition(t, r->topic);
+    for (uint32_t g = 0; g < plan->group_count && sent_ns < plan->duration_ns; g++) {
+        const struct share *s = &t->groups[g].shares[partition];
+        const size_t before = polls_until(s, sent_ns);
+        if (before == s->poll_count && reads(plan, g, r->topic)) {
             raise_figure(t, g, VERIFY_READ_GAP, plan->duration_ns - sent_ns);
+        } else if (known && before > 0 && before < s->poll_count) {
+            raise_figure(t, g, VERIFY_READ_GAP, s->polls_ns[before] - sent_ns);
         }
     }
 }
@@ -490,7 +520,7 @@ void verify_tally_finish(struct verify_tally *t)
         for (size_t r = 0; r < t->nodes[i].count; r++) {
             if (t->nodes[i].records[r].topic) {
                 judge_record(t, plan->nodes[i].group, &t->nodes[i].records[r]);
-                judge_unread(t, &t->nodes[i].records[r]);
+                judge_wait(t, &t->nodes[i].records[r]);
             }
         }
         free(t->nodes[i].records);
@@ -503,6 +533,7 @@ void verify_tally_finish(struct verify_tally *t)
         }
         for (uint32_t p = 0; p < t->v->partition_count; p++) {
             free(g->shares[p].done);
+            free(g->shares[p].polls_ns);
         }
         free(g->shares);
     }

@@ -119,6 +119,18 @@ Test(kafka_verify, a_record_that_is_never_read_waits_until_the_end, .init = begi
     cr_expect_eq(real.figures[CONSUMERS][VERIFY_READ_GAP], (END_S - 12) * SIM_S);
 }
 
+Test(kafka_verify, consumers_also_wait_for_a_record_that_is_given_up, .init = begin, .fini = end)
+{
+    write_record(2, 2, 0);
+    EVENT(3, CONSUMER, "polled orders 0 %llu", value(2));
+    EVENT(4, PRODUCER, "send %llu orders", value(4));
+    write_record(9, 9, 1);
+    EVENT(10, CONSUMER, "polled orders 0 %llu", value(9));
+    EVENT(11, PRODUCER, "failed %llu TimeoutException 0", value(4));
+    verify_tally_finish(tally);
+    cr_expect_eq(real.figures[CONSUMERS][VERIFY_READ_GAP], 6 * SIM_S);
+}
+
 Test(kafka_verify, kafka_gets_only_what_the_scenario_sets, .init = begin, .fini = end)
 {
     char *broker = verify_properties(&v, BROKER1), *producer = verify_properties(&v, PRODUCER);

@@ -135,7 +135,7 @@ class Load:
         message = pointer.contents
         if message.err:
             self.failed = True
-            tell("failed", value_of(message), rd("err2name", message.err).decode())
+            tell("failed", value_of(message), rd("err2name", message.err).decode(), message.partition)
         else:
             tell("acked", value_of(message), message.partition, message.offset)
 

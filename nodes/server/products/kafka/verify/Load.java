@@ -149,7 +149,7 @@ final class Load {
                     Node.tell("acked", value, where.partition(), where.offset());
                 } else {
                     failed = true;
-                    Node.tell("failed", value, Node.errorName(e));
+                    Node.tell("failed", value, Node.errorName(e), where == null ? -1 : where.partition());
                 }
             });
         } catch (KafkaException e) { // The transaction has failed meanwhile.
