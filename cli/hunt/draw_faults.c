@@ -88,6 +88,14 @@ static cJSON *action_of(struct draw *d, const struct family *family)
 
 /* ---- One fault ------------------------------------------------------------------------------- */
 
+static void tie(cJSON *fault, uint64_t call, bool before, uint64_t skip)
+{
+    (void)cJSON_AddStringToObject(fault, before ? "before" : "after", sim_call_names[call]);
+    if (skip > 0) {
+        (void)cJSON_AddNumberToObject(fault, "skip", (double)skip);
+    }
+}
+
 /* Tie the fault to a call or to a role. The kind of call is drawn first, so that rare ones get
  * their share. */
 static void draw_trigger(struct draw *d, uint32_t group, cJSON *fault)
@@ -116,10 +124,7 @@ static void draw_trigger(struct draw *d, uint32_t group, cJSON *fault)
             : DRAW_ONE_OF(d, SIM_CALL_SYNC, SIM_CALL_SYNC, SIM_CALL_WRITE, SIM_CALL_REMOVE,
                           SIM_CALL_TRUNCATE, SIM_CALL_START);
     const bool before = tree_get(fault, "disk") || tree_get(fault, "starve") || draw_percent(d, 40);
-    (void)cJSON_AddStringToObject(fault, before ? "before" : "after", sim_call_names[call]);
-    if (draw_percent(d, 30)) {
-        (void)cJSON_AddNumberToObject(fault, "skip", (double)sim_rng_between(&d->rng, 1, 4));
-    }
+    tie(fault, call, before, draw_percent(d, 30) ? sim_rng_between(&d->rng, 1, 4) : 0);
 }
 
 /* Healing does not bring back a node that has left. A slow leader keeps its place, but its clients
@@ -209,6 +214,44 @@ static void draw_long(struct draw *d, struct menu *m, const struct family *famil
     (void)add_fault(d, whole_ms(at_ns), action);
 }
 
+/* Real programs recover from many files, so they are stopped at calls of several kinds, also during
+ * a recovery (Pillai et al., "All File Systems Are Not Created Equal", 2014). */
+static bool draw_stops_at_calls(struct draw *d, const struct menu *m)
+{
+    const struct family *stopping[FAMILIES_MAX];
+    uint32_t count = 0;
+    for (const struct family *f = m->families; f < m->families + m->count; f++) {
+        const cJSON *first = f->templates->child;
+        if (sim_plan_group_kind(d->plan, f->group)->stopped && !f->favoured &&
+            (tree_get(first, "kill") || tree_get(first, "crash"))) {
+            stopping[count++] = f;
+        }
+    }
+    if (count == 0 || !draw_percent(d, 35)) {
+        return false;
+    }
+    for (uint64_t left = DRAW_ONE_OF(d, 2, 3, 4, 5); left > 0; left--) {
+        const struct family *f = stopping[sim_rng_between(&d->rng, 0, count - 1)];
+        const uint64_t t = d->timeouts_ns[f->group];
+        cJSON *action = cJSON_CreateObject();
+        tree_set(action, tree_get(f->templates->child, "kill") ? "kill" : "crash",
+                 draw_selector(d, f->group, "any"));
+        const uint64_t later_ns = sim_rng_between(&d->rng, 0, (d->duration_ns - d->warm_up_ns) / 3);
+        cJSON *fault = add_fault(d, d->warm_up_ns + whole_ms(later_ns), action);
+        const uint64_t for_ns = draw_on_log_scale(d, t / 64, t / 2);
+        tree_set_time(fault, "for", for_ns);
+        tree_set_time(fault, "every", for_ns + draw_on_log_scale(d, t, 8 * t));
+        /* One frequent call makes sure of recoveries. Rare ones cost nothing until they occur. */
+        const uint64_t call =
+            left == 1 ? DRAW_ONE_OF(d, SIM_CALL_SYNC, SIM_CALL_SYNC, SIM_CALL_WRITE)
+                      : DRAW_ONE_OF(d, SIM_CALL_CREATE, SIM_CALL_CREATE, SIM_CALL_CREATE,
+                                    SIM_CALL_RENAME, SIM_CALL_REMOVE, SIM_CALL_TRUNCATE);
+        const bool before = draw_percent(d, 40);
+        tie(fault, call, before, DRAW_ONE_OF(d, 0, 0, 1, 1, 2, 4));
+    }
+    return true;
+}
+
 /* ---- The whole ------------------------------------------------------------------------------- */
 
 /* Instead of other faults, groups get outages that never end, at nearly the same time. The run then
@@ -248,7 +291,8 @@ static void draw_random(struct draw *d)
         }
     }
     /* Further faults often stop the system before a variant's own can do harm. */
-    const bool alone = m.nested && m.every_ns > 0 && draw_percent(d, 60);
+    bool alone = m.nested && m.every_ns > 0 && draw_percent(d, 60);
+    alone = alone || draw_stops_at_calls(d, &m);
     const uint64_t repeating = alone ? 0 : DRAW_ONE_OF(d, 0, 1, 2, 2, 3, 3, 4, 5, 7);
     const uint64_t long_ones = alone            ? 0
                                : repeating == 0 ? DRAW_ONE_OF(d, 1, 2)

@@ -32,6 +32,12 @@ cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role)
         sim_leader_value(sim_plan_group_kind(d->plan, group)) < 0) {
         role = "any";
     }
+    const cJSON *count =
+        tree_get(cJSON_GetArrayItem(tree_get(d->tree, "nodes"), (int)group), "count");
+    if (role && cJSON_IsNumber(count) && count->valueint == 1 &&
+        sim_plan_group_kind(d->plan, group)->stopped) {
+        role = "any"; /* A single server has no followers. */
+    }
     const bool both = role && d->plan->group_count > 1;
     SIM_APPEND(text, "%s%s%s", role ? role : name, both ? ":" : "", both ? name : "");
     return cJSON_CreateString(text);
