@@ -214,40 +214,80 @@ static void draw_long(struct draw *d, struct menu *m, const struct family *famil
     (void)add_fault(d, whole_ms(at_ns), action);
 }
 
-/* Real programs recover from many files, so they are stopped at calls of several kinds, also during
- * a recovery (Pillai et al., "All File Systems Are Not Created Equal", 2014). */
-static bool draw_stops_at_calls(struct draw *d, const struct menu *m)
+/* A random family of a real program whose first template has the key `action` or `other`. */
+static const struct family *real_family(struct draw *d, const struct menu *m, const char *action,
+                                        const char *other)
 {
-    const struct family *stopping[FAMILIES_MAX];
-    uint32_t count = 0;
+    const struct family *chosen = NULL;
+    uint64_t seen = 0;
     for (const struct family *f = m->families; f < m->families + m->count; f++) {
-        const cJSON *first = f->templates->child;
         if (sim_plan_group_kind(d->plan, f->group)->stopped && !f->favoured &&
-            (tree_get(first, "kill") || tree_get(first, "crash"))) {
-            stopping[count++] = f;
+            (tree_get(f->templates->child, action) || tree_get(f->templates->child, other)) &&
+            sim_rng_between(&d->rng, 0, seen++) == 0) {
+            chosen = f;
         }
     }
-    if (count == 0 || !draw_percent(d, 35)) {
+    return chosen;
+}
+
+/* Stop a node briefly, again and again. */
+static cJSON *add_stops(struct draw *d, const struct family *f, const char *role)
+{
+    const uint64_t t = d->timeouts_ns[f->group];
+    cJSON *action = cJSON_CreateObject();
+    tree_set(action, tree_get(f->templates->child, "kill") ? "kill" : "crash",
+             draw_selector(d, f->group, role));
+    const uint64_t later_ns = sim_rng_between(&d->rng, 0, (d->duration_ns - d->warm_up_ns) / 3);
+    cJSON *fault = add_fault(d, d->warm_up_ns + whole_ms(later_ns), action);
+    const uint64_t for_ns = draw_on_log_scale(d, t / 64, t / 2);
+    tree_set_time(fault, "for", for_ns);
+    tree_set_time(fault, "every", for_ns + draw_on_log_scale(d, t, 8 * t));
+    return fault;
+}
+
+/* A fault that is tied to a sync strikes before other threads can answer a client. So the disks
+ * stall instead, and the whole group loses power before that ends. */
+static bool draw_cuts_during_syncs(struct draw *d, const struct menu *m)
+{
+    const struct family *cut = real_family(d, m, "crash", "crash");
+    const struct family *slow = real_family(d, m, "disk", "disk");
+    if (!cut || !slow || slow->group != cut->group ||
+        !tree_get(tree_get(slow->templates->child, "disk"), "sync")) {
         return false;
     }
-    for (uint64_t left = DRAW_ONE_OF(d, 2, 3, 4, 5); left > 0; left--) {
-        const struct family *f = stopping[sim_rng_between(&d->rng, 0, count - 1)];
-        const uint64_t t = d->timeouts_ns[f->group];
-        cJSON *action = cJSON_CreateObject();
-        tree_set(action, tree_get(f->templates->child, "kill") ? "kill" : "crash",
-                 draw_selector(d, f->group, "any"));
-        const uint64_t later_ns = sim_rng_between(&d->rng, 0, (d->duration_ns - d->warm_up_ns) / 3);
-        cJSON *fault = add_fault(d, d->warm_up_ns + whole_ms(later_ns), action);
-        const uint64_t for_ns = draw_on_log_scale(d, t / 64, t / 2);
-        tree_set_time(fault, "for", for_ns);
-        tree_set_time(fault, "every", for_ns + draw_on_log_scale(d, t, 8 * t));
-        /* One frequent call makes sure of recoveries. Rare ones cost nothing until they occur. */
-        const uint64_t call =
-            left == 1 ? DRAW_ONE_OF(d, SIM_CALL_SYNC, SIM_CALL_SYNC, SIM_CALL_WRITE)
-                      : DRAW_ONE_OF(d, SIM_CALL_CREATE, SIM_CALL_CREATE, SIM_CALL_CREATE,
-                                    SIM_CALL_RENAME, SIM_CALL_REMOVE, SIM_CALL_TRUNCATE);
+    const uint64_t t = d->timeouts_ns[cut->group];
+    const uint64_t stall_ns = draw_on_log_scale(d, t / 4, t);
+    const cJSON *cuts = add_stops(d, cut, NULL);
+    const uint64_t cut_ns = tree_time(cuts, "at", 0);
+    cJSON *action = cJSON_CreateObject();
+    tree_set(tree_object(action, "disk"), "of", draw_selector(d, cut->group, NULL));
+    tree_set_time(tree_object(action, "disk"), "sync", stall_ns);
+    tree_set_time(action, "for", stall_ns);
+    tree_set_time(action, "every", tree_time(cuts, "every", 0));
+    (void)add_fault(d, cut_ns > stall_ns ? cut_ns - stall_ns : 0, action);
+    return true;
+}
+
+/* Real programs recover from many files, so they are stopped at calls of several kinds, also during
+ * a recovery (Pillai et al., "All File Systems Are Not Created Equal", 2014). One frequent stop
+ * makes sure of recoveries. The others wait for rare calls, and cost nothing until then. */
+static bool draw_stops_at_calls(struct draw *d, const struct menu *m)
+{
+    const struct family *first = real_family(d, m, "kill", "crash");
+    if (!first || !draw_percent(d, 40)) {
+        return false;
+    }
+    if (!(draw_percent(d, 40) && draw_cuts_during_syncs(d, m))) {
+        const uint64_t call = DRAW_ONE_OF(d, SIM_CALL_SYNC, SIM_CALL_SYNC, SIM_CALL_WRITE);
         const bool before = draw_percent(d, 40);
-        tie(fault, call, before, DRAW_ONE_OF(d, 0, 0, 1, 1, 2, 4));
+        tie(add_stops(d, first, "any"), call, before, 0);
+    }
+    for (uint64_t left = DRAW_ONE_OF(d, 2, 3, 4); left > 0; left--) {
+        const uint64_t call = DRAW_ONE_OF(d, SIM_CALL_CREATE, SIM_CALL_CREATE, SIM_CALL_CREATE,
+                                          SIM_CALL_RENAME, SIM_CALL_REMOVE, SIM_CALL_TRUNCATE);
+        const bool before = draw_percent(d, 40);
+        const uint64_t skip = DRAW_ONE_OF(d, 0, 0, 1, 1, 2, 4);
+        tie(add_stops(d, real_family(d, m, "kill", "crash"), "any"), call, before, skip);
     }
     return true;
 }
