@@ -48,7 +48,7 @@ static void answer(struct kafka_broker *b, struct sim_env *env, uint32_t node, u
     }
     if (message == KAFKA_PRODUCE) {
         kafka_respond(&b->requests, env, node, KAFKA_PRODUCE_RESPONSE, &out);
-        kafka_answered(b, env, node, number);
+        kafka_answered(b, env, node, message, number);
     } else {
         kafka_tell_broker(b, env, node, message + 1, &out);
     }

@@ -1,4 +1,5 @@
 #include "nodes/kafka/broker/broker.h"
+#include "nodes/kafka/group/messages.h"
 
 struct message {
     struct message *next;
@@ -14,12 +15,14 @@ struct messages {
 
 enum stage { IN_SOCKET, READ, QUEUED, HANDLED }; /* Of the first request of a connection. */
 
+enum purpose { TO_FETCH, TO_PRODUCE, TO_COORDINATE, PURPOSES }; /* Of a connection. */
+
 struct kafka_connection {
     struct messages requests;
     struct messages responses;
     enum stage stage;
-    int32_t serial;     /* Of a producer's connection. */
-    int32_t awaited;    /* The number of its Produce that has no answer yet; 0: none. */
+    int32_t serial; /* Of a producer's connection; of a member's, the number of its last request. */
+    int32_t awaited;    /* The number of the request that has no answer yet; 0: none. */
     uint64_t ticket;    /* Orders the requests within a stage. */
     uint64_t done_ns;   /* When its I/O thread finishes. */
     uint64_t unmute_ns; /* As in Kafka, a change of the quota does not move this. */
@@ -27,17 +30,20 @@ struct kafka_connection {
 };
 
 /* NULL: it was never needed. */
-static struct kafka_connection *find(const struct kafka_requests *q, uint32_t node, bool produces)
+static struct kafka_connection *find(const struct kafka_requests *q, uint32_t node,
+                                     enum purpose purpose)
 {
-    return 2 * node + produces < q->capacity ? &q->connections[2 * node + produces] : NULL;
+    const uint32_t index = PURPOSES * node + purpose;
+    return index < q->capacity ? &q->connections[index] : NULL;
 }
 
 /* NULL: out of memory. */
 static struct kafka_connection *connection_of(struct kafka_requests *q, struct sim_env *env,
-                                              uint32_t node, bool produces)
+                                              uint32_t node, enum purpose purpose)
 {
-    return node_grow(env, &q->connections, &q->capacity, 2 * node + 1, sizeof *q->connections)
-               ? find(q, node, produces)
+    return node_grow(env, &q->connections, &q->capacity, PURPOSES * node + purpose,
+                     sizeof *q->connections)
+               ? find(q, node, purpose)
                : NULL;
 }
 
@@ -119,7 +125,8 @@ void kafka_charge(struct kafka_broker *b, struct sim_env *env, uint32_t node, ui
     struct kafka_connection *c =
         sim_setting(env, rate) == KAFKA_UNLIMITED
             ? NULL
-            : connection_of(&b->requests, env, node, rate == KAFKA_SET_PRODUCER_RATE);
+            : connection_of(&b->requests, env, node,
+                            rate == KAFKA_SET_PRODUCER_RATE ? TO_PRODUCE : TO_FETCH);
     if (c) {
         use(&c->quota, env, rate, size_bytes);
     }
@@ -130,13 +137,13 @@ void kafka_charge(struct kafka_broker *b, struct sim_env *env, uint32_t node, ui
 
 bool kafka_is_throttled(const struct kafka_requests *q, const struct sim_env *env, uint32_t node)
 {
-    const struct kafka_connection *c = find(q, node, false);
+    const struct kafka_connection *c = find(q, node, TO_FETCH);
     return c && c->quota.debt_ns > 0 && overdraft_ns(&c->quota, env, KAFKA_SET_CONSUMER_RATE) > 0;
 }
 
 int32_t kafka_throttle_ms(const struct kafka_requests *q, const struct sim_env *env, uint32_t node)
 {
-    const struct kafka_connection *c = find(q, node, true);
+    const struct kafka_connection *c = find(q, node, TO_PRODUCE);
     if (!c || c->unmute_ns <= sim_monotonic_ns(env)) {
         return 0;
     }
@@ -174,7 +181,8 @@ static uint64_t thread_bit(const struct sim_env *env, uint32_t node)
 void kafka_respond(struct kafka_requests *q, struct sim_env *env, uint32_t node, uint32_t message,
                    const struct kafka_out *out)
 {
-    struct kafka_connection *c = find(q, node, message == KAFKA_PRODUCE_RESPONSE);
+    struct kafka_connection *c =
+        find(q, node, message == KAFKA_PRODUCE_RESPONSE ? TO_PRODUCE : TO_FETCH);
     if (q->blocked && (q->blocked & thread_bit(env, node)) && c) {
         push(&c->responses, env, message, out->bytes, out->size, out->padding);
     } else {
@@ -198,14 +206,14 @@ static bool poll_sockets(struct kafka_requests *q, struct sim_env *env)
     bool read = false;
     q->blocked = 0;
     for (uint32_t i = 0; i < q->capacity; i++) {
-        q->blocked |= q->connections[i].stage == READ ? thread_bit(env, i / 2) : 0;
+        q->blocked |= q->connections[i].stage == READ ? thread_bit(env, i / PURPOSES) : 0;
     }
     for (uint32_t i = 0; i < q->capacity; i++) {
         struct kafka_connection *c = &q->connections[i];
-        if (q->blocked && (q->blocked & thread_bit(env, i / 2))) {
+        if (q->blocked && (q->blocked & thread_bit(env, i / PURPOSES))) {
             continue;
         }
-        send_responses(&c->responses, env, i / 2);
+        send_responses(&c->responses, env, i / PURPOSES);
         if (c->stage == IN_SOCKET && c->requests.first &&
             muted_until_ns(c) <= sim_monotonic_ns(env)) {
             c->stage = READ;
@@ -220,16 +228,35 @@ static bool poll_sockets(struct kafka_requests *q, struct sim_env *env)
 
 static void handle(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    if (event->message_kind == KAFKA_FETCH) {
-        kafka_serve(b, env, event);
-        return;
-    }
-    struct kafka_connection *c = connection_of(&b->requests, env, event->from, true);
     struct node_in in = node_in(event->data, event->size_bytes);
-    const int32_t number = kafka_take32(&in);
-    if (c) {
-        c->awaited = kafka_take32(&in) != 0 ? number : 0; /* With acks=0 there is no answer. */
-        kafka_verify(b, env, event);
+    struct kafka_connection *c;
+    switch (event->message_kind) {
+    case KAFKA_FETCH:
+        if (event->from - b->first_node >= sim_group_size(env) &&
+            (c = connection_of(&b->requests, env, event->from, TO_FETCH))) {
+            c->awaited = kafka_take32(&in);
+        }
+        kafka_serve(b, env, event);
+        break;
+    case KAFKA_METADATA:
+        kafka_tell_metadata(b, env, event);
+        break;
+    case KAFKA_FIND_COORDINATOR:
+        kafka_find_coordinator(b, env, event);
+        break;
+    case KAFKA_PRODUCE:
+        if ((c = connection_of(&b->requests, env, event->from, TO_PRODUCE))) {
+            const int32_t number = kafka_take32(&in);
+            c->awaited = kafka_take32(&in) != 0 ? number : 0; /* With acks=0 there is no answer. */
+            kafka_verify(b, env, event);
+        }
+        break;
+    default:
+        if ((c = connection_of(&b->requests, env, event->from, TO_COORDINATE))) {
+            c->awaited = kafka_awaits_journal(event->message_kind) ? kafka_take32(&in) : 0;
+            kafka_coordinate(b, env, event);
+        }
+        break;
     }
 }
 
@@ -244,7 +271,7 @@ static void finish(struct kafka_broker *b, struct sim_env *env, uint32_t index)
            &(struct sim_event){.kind = SIM_EVENT_MESSAGE,
                                .protocol = &kafka_protocol,
                                .message_kind = m->kind,
-                               .from = index / 2,
+                               .from = index / PURPOSES,
                                .data = m->bytes,
                                .size_bytes = m->content.size});
     sim_release(env, m);
@@ -336,18 +363,74 @@ void kafka_visit_queued(const struct kafka_requests *q, kafka_queued_fn visit, v
     }
 }
 
+/* If an answer is open, the requests behind it are never read. */
+static void end_connection(struct kafka_connection *c, struct sim_env *env)
+{
+    while (c->awaited && c->requests.first) {
+        struct message *m = c->requests.first;
+        c->requests.first = m->next;
+        sim_release(env, m);
+    }
+    c->awaited = 0;
+}
+
+static enum purpose purpose_of(uint32_t message)
+{
+    return message == KAFKA_PRODUCE ? TO_PRODUCE
+           : message == KAFKA_FETCH || message == KAFKA_METADATA ||
+                   message == KAFKA_FIND_COORDINATOR
+               ? TO_FETCH
+               : TO_COORDINATE;
+}
+
+/* Is this Metadata or FindCoordinator from a producer? The latter ends with its type. */
+static bool is_of_producer(const struct sim_event *event)
+{
+    struct node_in in = node_in(event->data, event->size_bytes);
+    if (event->message_kind == KAFKA_METADATA) {
+        return kafka_take32(&in) & KAFKA_FROM_PRODUCER;
+    }
+    (void)kafka_take_keyed(&in);
+    return kafka_take32(&in) != 0;
+}
+
+/* A member looks its coordinator up before each new connection, which leaves a gap in the numbers.
+ */
+static void follow_member(struct kafka_requests *q, struct sim_env *env,
+                          const struct sim_event *event)
+{
+    struct kafka_connection *c = connection_of(q, env, event->from, TO_COORDINATE);
+    struct node_in in = node_in(event->data, event->size_bytes);
+    const int32_t number = kafka_take32(&in);
+    if (c) {
+        if ((uint32_t)number != (uint32_t)c->serial + 1) {
+            end_connection(c, env);
+        }
+        c->serial = number;
+    }
+}
+
 void kafka_admit(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
     struct kafka_requests *q = &b->requests;
-    const bool produces = event->message_kind == KAFKA_PRODUCE;
-    struct kafka_connection *c = find(q, event->from, produces);
+    const uint32_t message = event->message_kind;
+    const bool asks = message == KAFKA_METADATA || message == KAFKA_FIND_COORDINATOR;
+    const enum purpose purpose = asks && is_of_producer(event) ? TO_PRODUCE : purpose_of(message);
+    if (purpose == TO_COORDINATE) {
+        follow_member(q, env, event);
+    }
+    struct kafka_connection *c = find(q, event->from, purpose);
+    if (c && c->awaited && message == KAFKA_FETCH) { /* So this is a new connection. */
+        kafka_answered(b, env, event->from, message, c->awaited);
+    }
     const bool held = c && (c->requests.first || c->awaited ||
                             (c->unmute_ns > 0 && c->unmute_ns > sim_monotonic_ns(env)));
-    if (!held && sim_setting(env, KAFKA_SET_HANDLER_TIME) == 0) {
+    if (!held &&
+        (asks || purpose == TO_COORDINATE || sim_setting(env, KAFKA_SET_HANDLER_TIME) == 0)) {
         handle(b, env, event);
         return;
     }
-    c = connection_of(q, env, event->from, produces);
+    c = connection_of(q, env, event->from, purpose);
     if (c) {
         push(&c->requests, env, event->message_kind, event->data, event->size_bytes, 0);
     }
@@ -356,9 +439,10 @@ void kafka_admit(struct kafka_broker *b, struct sim_env *env, const struct sim_e
     }
 }
 
-void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, int32_t number)
+void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
+                    int32_t number)
 {
-    struct kafka_connection *c = find(&b->requests, node, true);
+    struct kafka_connection *c = find(&b->requests, node, purpose_of(message));
     if (c && c->awaited == number) {
         c->awaited = 0;
         if (c->requests.first) {
@@ -370,15 +454,10 @@ void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, 
 void kafka_requests_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node,
                            int32_t serial)
 {
-    struct kafka_connection *c = connection_of(&b->requests, env, node, true);
+    struct kafka_connection *c = connection_of(&b->requests, env, node, TO_PRODUCE);
     if (!c || (serial != 0 && serial == c->serial)) {
         return;
     }
-    while (c->awaited && c->requests.first) {
-        struct message *m = c->requests.first;
-        c->requests.first = m->next;
-        sim_release(env, m);
-    }
-    c->awaited = 0;
+    end_connection(c, env);
     c->serial = serial;
 }

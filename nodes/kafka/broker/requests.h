@@ -8,7 +8,11 @@
  * reads a request from each of its connections, and blocks until the queue has taken them all;
  * meanwhile it sends no responses. A producer over its quota is muted: its requests stay in the
  * socket until its average rate is back at the quota, and responses tell it how long. A consumer
- * gets empty responses instead. */
+ * gets empty responses instead.
+ *
+ * A client's questions for metadata and coordinators wait behind its Produce or Fetch requests. A
+ * consumer has a second connection, to its coordinator, on which requests wait behind an offset
+ * commit or a heartbeat of KIP-848. */
 #ifndef NODES_KAFKA_BROKER_REQUESTS_H
 #define NODES_KAFKA_BROKER_REQUESTS_H
 
@@ -24,7 +28,7 @@ struct kafka_quota {  /* A token bucket. Full if zeroed. */
 };
 
 struct kafka_requests {
-    struct kafka_connection *connections; /* Two for each node: to produce, and to fetch. */
+    struct kafka_connection *connections; /* Three for each node. */
     uint32_t capacity;
     uint32_t queued;             /* Requests in the queue. */
     uint32_t busy;               /* I/O threads. */
@@ -52,13 +56,20 @@ int32_t kafka_throttle_ms(const struct kafka_requests *q, const struct sim_env *
 /* Is the consumer over its quota? */
 bool kafka_is_throttled(const struct kafka_requests *q, const struct sim_env *env, uint32_t node);
 
-/* Handle a Produce or Fetch request, now or when it is its turn. */
+/* Does a member's request block its connection until the coordinator's journal has committed? */
+static inline bool kafka_awaits_journal(uint32_t message)
+{
+    return message == KAFKA_OFFSET_COMMIT || message == KAFKA_CONSUMER_GROUP_HEARTBEAT;
+}
+
+/* Handle a client's request or a Fetch, now or when it is its turn. */
 void kafka_admit(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
-/* Send the response to such a request, now or when its network thread is no longer blocked. */
+/* Send the response to a Produce or Fetch, now or when its network thread is no longer blocked. */
 void kafka_respond(struct kafka_requests *q, struct sim_env *env, uint32_t node, uint32_t message,
                    const struct kafka_out *out);
-/* A Produce is answered, so its connection can be read again. */
-void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, int32_t number);
+/* A request is answered, so its connection can be read again. */
+void kafka_answered(struct kafka_broker *b, struct sim_env *env, uint32_t node, uint32_t message,
+                    int32_t number);
 /* A producer's connection has ended; the next one has `serial`, or is unknown (0). If an answer was
  * open, the requests behind it are never read. */
 void kafka_requests_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node,

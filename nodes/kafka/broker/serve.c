@@ -198,6 +198,7 @@ static bool try_answer(struct kafka_broker *b, struct sim_env *env,
     b->answer_size = reader.out.size;
     kafka_respond(&b->requests, env, node, KAFKA_FETCH_RESPONSE, &reader.out);
     if (reader.header.replica < 0) {
+        kafka_answered(b, env, node, KAFKA_FETCH, reader.header.number);
         kafka_charge(b, env, node, KAFKA_SET_CONSUMER_RATE, size_of(&reader.out));
     }
     return true;

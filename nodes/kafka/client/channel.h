@@ -1,5 +1,4 @@
-/* A client's connection to the coordinator of a group or of a transactional id, with one request at
- * a time.
+/* A client's connection to the coordinator of a group or of a transactional id.
  *
  * The channel finds the coordinator. After a time-out, or an error that a retry may cure, it pauses
  * and is then ready again. It keeps no request: its owner derives the next one from its own state
@@ -27,6 +26,9 @@ struct kafka_channel {
     uint32_t asked;       /* The connection, */
     uint32_t message;     /* type */
     int32_t number;       /* and number of the last request. */
+    int32_t answered;     /* The number before the oldest open request. */
+    int32_t last_commit;  /* The number of the last commit of offsets. */
+    uint64_t queried_ns;  /* When it last asked for the coordinator. */
     uint64_t logged[2];   /* A bit for each error of a commit that it has logged. */
 };
 
@@ -44,11 +46,14 @@ void kafka_channel_boot(struct kafka_channel *c, struct sim_env *env,
                         enum kafka_channel_goal goal);
 /* Can it send now? If the coordinator is unknown, it begins to look for it, and then to connect. */
 bool kafka_channel_ready(struct kafka_channel *c, struct sim_env *env);
-/* Send a request with the fields `more` (may be NULL) when the channel is ready. The time-out is
- * request.timeout.ms, or `least_ns` if that is longer. */
+/* Can it send a request behind its open ones? A failure of one then ends them all, and `message`
+ * is that of the latest answer. */
+bool kafka_channel_has_room(const struct kafka_channel *c);
+/* Send a request with the fields `more` (may be NULL) when the channel is ready or has room. The
+ * time-out is request.timeout.ms, or `least_ns` if that is longer. */
 void kafka_channel_send(struct kafka_channel *c, struct sim_env *env, uint32_t message, int64_t id,
                         int32_t epoch, const struct kafka_out *more, uint64_t least_ns);
-/* Forget the open request, if any, and be ready after retry.backoff.ms. */
+/* Forget the open requests, if any, and be ready after retry.backoff.ms. */
 void kafka_channel_pause(struct kafka_channel *c, struct sim_env *env);
 /* A connection has ended. True if the open request fails with it. */
 bool kafka_channel_lost(struct kafka_channel *c, struct sim_env *env, uint32_t link);

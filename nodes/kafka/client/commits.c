@@ -35,24 +35,53 @@ bool kafka_consumer_is_committing(const struct kafka_consumer *c)
     return false;
 }
 
+static struct kafka_out asked_offsets(const struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_out out = kafka_message_new(env, position_count(c) * KAFKA_OFFSET_BYTES);
+    for (uint32_t i = 0; i < position_count(c); i++) {
+        if (c->positions[i].commits && c->positions[i].asked) {
+            kafka_put32(&out, (int32_t)kafka_partition_at(&c->routes.topics, i));
+            kafka_put64(&out, c->positions[i].commit_offset);
+        }
+    }
+    return out;
+}
+
 void kafka_commits_send(struct kafka_consumer *c, struct sim_env *env)
 {
     struct kafka_member *m = &c->group;
-    struct kafka_out out = kafka_message_new(env, position_count(c) * KAFKA_OFFSET_BYTES);
     for (uint32_t i = 0; i < position_count(c); i++) {
-        struct kafka_position *position = &c->positions[i];
-        position->asked = position->commits;
-        if (position->asked) {
-            kafka_put32(&out, (int32_t)kafka_partition_at(&c->routes.topics, i));
-            kafka_put64(&out, position->commit_offset);
-        }
+        c->positions[i].asked = c->positions[i].commits;
     }
+    const struct kafka_out out = asked_offsets(c, env);
     kafka_channel_send(&m->channel, env, KAFKA_OFFSET_COMMIT, m->id, m->generation, &out, 0);
     sim_release(env, out.bytes);
 }
 
+void kafka_commits_keep(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    if (m->channel.last_commit > m->channel.answered && m->channel.state == KAFKA_CHANNEL_ASKS &&
+        !m->retried.bytes) {
+        m->retried = asked_offsets(c, env);
+        m->retried_by = (struct kafka_keyed){.id = m->id, .epoch = m->generation};
+    }
+}
+
+void kafka_commits_retry(struct kafka_consumer *c, struct sim_env *env)
+{
+    struct kafka_member *m = &c->group;
+    kafka_channel_send(&m->channel, env, KAFKA_OFFSET_COMMIT, m->retried_by.id, m->retried_by.epoch,
+                       &m->retried, 0);
+    sim_release(env, m->retried.bytes);
+    m->retried = (struct kafka_out){0};
+}
+
 void kafka_commits_ended(struct kafka_consumer *c)
 {
+    if (c->group.channel.last_commit != c->group.channel.answered) {
+        return;
+    }
     for (uint32_t i = 0; i < position_count(c); i++) {
         c->positions[i].commits = c->positions[i].commits && !c->positions[i].asked;
     }
@@ -60,9 +89,10 @@ void kafka_commits_ended(struct kafka_consumer *c)
 
 void kafka_commits_failed(struct kafka_consumer *c)
 {
-    const bool of_commit = c->group.channel.message == KAFKA_OFFSET_COMMIT;
-    if (!c->group.commits_once ||
-        (!of_commit && c->group.channel.message != KAFKA_FIND_COORDINATOR)) {
+    const struct kafka_channel *channel = &c->group.channel;
+    const bool of_commit =
+        channel->message == KAFKA_OFFSET_COMMIT || channel->last_commit > channel->answered;
+    if (!c->group.commits_once || (!of_commit && channel->message != KAFKA_FIND_COORDINATOR)) {
         return;
     }
     for (uint32_t i = 0; i < position_count(c); i++) {

@@ -127,6 +127,8 @@ uint32_t kafka_connect_any(struct kafka_connections *n, struct sim_env *env)
     if (ready == SIM_NOBODY && oldest != SIM_NOBODY && !waits) {
         (void)kafka_connect(n, env, oldest);
         n->links[oldest].bootstraps = !n->was_ready;
+    } else if (ready != SIM_NOBODY && n->was_cut) {
+        n->links[ready].bootstraps = false; /* The client would open one of the broker's own now. */
     }
     return ready;
 }
@@ -165,6 +167,7 @@ static void end(struct kafka_connections *n, struct sim_env *env, uint32_t link,
                                                l->attempts > 0 ? l->attempts - 1 : 0, 75, 150)
                     : now_ns + jittered_ns(env, first_ns, most_ns, l->failures);
     l->due_ns = l->due_ns > now_ns + SIM_MS ? l->due_ns : now_ns + SIM_MS;
+    n->was_cut = n->was_cut || l->state == KAFKA_LINK_READY;
     l->state = KAFKA_LINK_DOWN;
     l->tried_ns = now_ns;
     l->failures++;

@@ -61,6 +61,7 @@ struct kafka_connections {
     bool librdkafka;
     bool any_lost;
     bool was_ready; /* Any of them. */
+    bool was_cut;   /* A connection that was ready has ended. */
     uint64_t rules; /* enum kafka_rule */
     struct kafka_link *links;
 };

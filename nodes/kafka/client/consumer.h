@@ -117,12 +117,15 @@ struct kafka_member { /* The consumer's side of its group. */
     uint32_t timers;
     uint64_t heartbeat_ns;
     bool heartbeat_due;
-    uint64_t commit_ns;   /* When the next automatic commit is due. */
-    bool commits_once;    /* The application's last commit is not retried. */
-    uint64_t phase_ns;    /* The first heartbeat in a new group comes this much early. */
-    bool in_step;         /* kafka_consumer_keep_step() */
-    bool commit_failed;   /* Since the last kafka_consumer_commit(). */
-    uint32_t assignments; /* How many it has applied. */
+    bool beats;                    /* A heartbeat is open. */
+    struct kafka_out retried;      /* Owned: a commit that librdkafka sends again as it was, */
+    struct kafka_keyed retried_by; /* with this member id and generation. */
+    uint64_t commit_ns;            /* When the next automatic commit is due. */
+    bool commits_once;             /* The application's last commit is not retried. */
+    uint64_t phase_ns;             /* The first heartbeat in a new group comes this much early. */
+    bool in_step;                  /* kafka_consumer_keep_step() */
+    bool commit_failed;            /* Since the last kafka_consumer_commit(). */
+    uint32_t assignments;          /* How many it has applied. */
 };
 
 struct kafka_consumer {

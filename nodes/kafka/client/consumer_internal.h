@@ -89,6 +89,9 @@ void kafka_member_sign_off(struct kafka_consumer *c, struct sim_env *env);
 void kafka_member_answered(struct kafka_consumer *c, struct sim_env *env, struct node_in *answer);
 void kafka_commits_note(struct kafka_consumer *c, struct sim_env *env); /* Of all positions. */
 void kafka_commits_send(struct kafka_consumer *c, struct sim_env *env);
+/* Keep the open commit, if any, for the next connection, and send it there. */
+void kafka_commits_keep(struct kafka_consumer *c, struct sim_env *env);
+void kafka_commits_retry(struct kafka_consumer *c, struct sim_env *env);
 void kafka_commits_ended(struct kafka_consumer *c);
 void kafka_commits_failed(struct kafka_consumer *c); /* The channel's request may be made again. */
 void kafka_commits_fetch(struct kafka_consumer *c, struct sim_env *env);

@@ -113,6 +113,7 @@ void kafka_member_leave(struct kafka_consumer *c, struct sim_env *env)
 
 struct needs {
     bool commit;
+    bool new_commit;  /* No open request covers it. */
     bool last_commit; /* Of a partition that is being revoked. */
     bool offsets;
 };
@@ -120,7 +121,7 @@ struct needs {
 /* This also ends the revocations whose commit is over. */
 static struct needs review_positions(struct kafka_consumer *c, struct sim_env *env)
 {
-    struct needs needs = {false, false, false};
+    struct needs needs = {false, false, false, false};
     for (uint32_t i = 0; i < position_count(c); i++) {
         const struct kafka_position *position = &c->positions[i];
         if (position->state == KAFKA_REVOKING && !position->commits) {
@@ -128,6 +129,7 @@ static struct needs review_positions(struct kafka_consumer *c, struct sim_env *e
             c->group.heartbeat_due = c->group.heartbeat_due || c->group.reconciles;
         }
         needs.commit = needs.commit || position->commits;
+        needs.new_commit = needs.new_commit || (position->commits && !position->asked);
         needs.last_commit = needs.last_commit || position->state == KAFKA_REVOKING;
         needs.offsets = needs.offsets || position->state == KAFKA_RESUMING;
     }
@@ -147,8 +149,21 @@ static void limit_wait(const struct kafka_consumer *c, struct sim_env *env)
 static void send_heartbeat(struct kafka_consumer *c, struct sim_env *env)
 {
     c->group.heartbeat_due = false;
+    c->group.beats = true;
     kafka_member_heartbeat(c, env);
     limit_wait(c, env);
+}
+
+/* Heartbeats and commits wait for no earlier answer, but the coordinator serves them in order. */
+static void send_behind(struct kafka_consumer *c, struct sim_env *env, struct needs needs)
+{
+    struct kafka_member *m = &c->group;
+    if (m->heartbeat_due && !m->beats && kafka_channel_has_room(&m->channel)) {
+        send_heartbeat(c, env);
+    }
+    if (needs.new_commit && !needs.offsets && kafka_channel_has_room(&m->channel)) {
+        kafka_commits_send(c, env);
+    }
 }
 
 void kafka_member_advance(struct kafka_consumer *c, struct sim_env *env)
@@ -160,20 +175,28 @@ void kafka_member_advance(struct kafka_consumer *c, struct sim_env *env)
         m->state = KAFKA_CLOSED;
         kafka_member_leave(c, env);
     }
-    if (m->leaving_id) {
+    if (m->retried.bytes) {
+        request = kafka_commits_retry;
+    } else if (m->leaving_id) {
         request = kafka_member_sign_off;
     } else if (m->state == KAFKA_JOINING) {
         request = needs.last_commit ? kafka_commits_send : kafka_member_join;
     } else if (m->state == KAFKA_MEMBER || m->state == KAFKA_CLOSING) {
         const bool fetches =
             needs.offsets && (!needs.commit || m->channel.message == KAFKA_OFFSET_COMMIT);
-        request = m->heartbeat_due ? send_heartbeat
-                  : fetches        ? kafka_commits_fetch
-                  : needs.commit   ? kafka_commits_send
-                                   : NULL;
+        /* A commit that has waited for the coordinator goes out as soon as that is found. */
+        const bool waited = needs.commit && m->channel.message == KAFKA_FIND_COORDINATOR;
+        request = m->heartbeat_due && !waited ? send_heartbeat
+                  : fetches                   ? kafka_commits_fetch
+                  : needs.commit              ? kafka_commits_send
+                                              : NULL;
     }
     if (request && kafka_channel_ready(&m->channel, env)) {
+        m->beats = false;
         request(c, env);
+    }
+    if (request && m->state == KAFKA_MEMBER) {
+        send_behind(c, env, review_positions(c, env));
     }
 }
 
@@ -250,6 +273,7 @@ static void end_session(struct kafka_consumer *c, struct sim_env *env)
     }
     if (c->routes.connections.librdkafka) {
         sim_log(env, "loses its partitions: no answer for session.timeout.ms");
+        kafka_commits_keep(c, env);
         lose_all(c, env);
         m->id = 0;
     } else if (m->channel.coordinator != SIM_NOBODY) {
@@ -272,6 +296,9 @@ static void take_error(struct kafka_consumer *c, struct sim_env *env, int error)
     case KAFKA_FENCED_MEMBER_EPOCH:
         sim_log(env, "loses its partitions: %s", kafka_error_name(error));
         lose_all(c, env);
+        if (m->channel.state == KAFKA_CHANNEL_ASKS) { /* The requests behind it fail, too. */
+            kafka_channel_pause(&m->channel, env);
+        }
         /* Under KIP-848 a member keeps its id for the life of its process (KIP-1082). */
         m->id = error == KAFKA_UNKNOWN_MEMBER_ID && !m->reconciles ? 0 : m->id;
         break;
@@ -298,6 +325,7 @@ static void take_answer(struct kafka_consumer *c, struct sim_env *env, int error
         kafka_member_answered(c, env, answer);
     }
     if (message != KAFKA_OFFSET_COMMIT && message != KAFKA_OFFSET_FETCH) {
+        m->beats = false;
         sim_timer_set(env, m->timers + TIMER_HEARTBEAT,
                       m->heartbeat_ns - (m->in_step ? 0 : m->phase_ns % m->heartbeat_ns));
         renew_session(m, env);
@@ -309,8 +337,8 @@ static void take_answer(struct kafka_consumer *c, struct sim_env *env, int error
 static void take_failure(struct kafka_consumer *c)
 {
     struct kafka_member *m = &c->group;
-    m->heartbeat_due = m->heartbeat_due || m->channel.message == KAFKA_HEARTBEAT ||
-                       m->channel.message == KAFKA_CONSUMER_GROUP_HEARTBEAT;
+    m->heartbeat_due = m->heartbeat_due || m->beats;
+    m->beats = false;
     kafka_commits_failed(c);
 }
 

@@ -6,6 +6,12 @@
 #define SCAN_NS SIM_S /* librdkafka looks this often for partitions whose leader is down. */
 
 /* There is a request for each topic. Its number consists of the timer and the topic. */
+static uint32_t first_number(const struct kafka_routes *routes)
+{
+    return routes->timer * KAFKA_CLIENT_TOPICS +
+           (routes->connections.load_max > 0 ? KAFKA_FROM_PRODUCER : 0);
+}
+
 static void ask(struct kafka_routes *routes, struct sim_env *env)
 {
     struct kafka_connections *n = &routes->connections;
@@ -25,7 +31,7 @@ static void ask(struct kafka_routes *routes, struct sim_env *env)
     for (uint32_t t = 0;
          t < KAFKA_CLIENT_TOPICS && kafka_topic_listed(names, t, (char *)request + 4); t++) {
         routes->awaited |= 1u << t;
-        sim_put32(request, routes->timer * KAFKA_CLIENT_TOPICS + t);
+        sim_put32(request, first_number(routes) + t);
         sim_send_as(env, kafka_link_node(n, env, broker), &kafka_protocol, KAFKA_METADATA, request,
                     sizeof request);
     }
@@ -173,7 +179,7 @@ static bool take_answer(struct kafka_routes *routes, struct sim_env *env,
                         const struct sim_event *event)
 {
     struct node_in in = node_in(event->data, event->size_bytes);
-    const uint32_t topic = (uint32_t)kafka_take32(&in) - routes->timer * KAFKA_CLIENT_TOPICS;
+    const uint32_t topic = (uint32_t)kafka_take32(&in) - first_number(routes);
     if (topic >= KAFKA_CLIENT_TOPICS) {
         return false;
     }

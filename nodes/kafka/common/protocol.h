@@ -61,5 +61,7 @@ void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const stru
 
 /* In a MetadataResponse: the topic is compacted. Only then do batches carry their keys. */
 #define KAFKA_WANTS_KEYS (1 << 30)
+/* In the number of a Metadata request: it shares its connection with Produce requests. */
+#define KAFKA_FROM_PRODUCER (1 << 30)
 
 #endif

@@ -69,6 +69,9 @@ void kafka_reply(const struct kafka_context *x, const struct kafka_caller *calle
         kafka_put_bytes(&out, more->bytes, more->size);
     }
     kafka_coordinator_send(x->b, x->env, caller->node, caller->message + 1, &out);
+    if (kafka_awaits_journal(caller->message)) {
+        kafka_answered(x->b, x->env, caller->node, caller->message, caller->number);
+    }
 }
 
 void kafka_reply_committed(const struct kafka_context *x, const struct kafka_caller *caller,
