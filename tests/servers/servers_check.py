@@ -374,6 +374,14 @@ def long_a_deposed_etcd_leader_renews_a_lease():
     run(ROOT / "scenarios/servers/etcd_deposed_leader_renews.json")
 
 
+def long_etcd_never_serves_after_a_kill_in_its_first_start():
+    need("etcd", "3.6.17")
+    file = ROOT / "scenarios/servers/etcd_killed_in_first_start.json"
+    assert run(file)["verdicts"]["liveness"] == "stuck"
+    later = run(file, "--set", 'faults[0].at="1s"', "--set", "expect.liveness=holds")
+    assert later["verdicts"]["liveness"] == "holds"
+
+
 def long_etcd_swarm():
     need("etcd")
     fallacy("sweep", ROOT / "scenarios/servers/swarm_etcd.json", "--trust", "--seeds", "1..6", "--jobs", 1)
