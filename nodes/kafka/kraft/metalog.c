@@ -95,14 +95,23 @@ struct kafka_log_end kafka_metalog_last(const struct kafka_metalog *log)
 
 /* ---- Flushing: a token has the truncations and the end------------------------------------- */
 
-void kafka_metalog_flush(const struct kafka_metalog *log, struct sim_env *env)
+void kafka_metalog_flush(struct kafka_metalog *log, struct sim_env *env)
 {
+    log->flushes_again = log->flushing;
+    if (log->flushing) {
+        return;
+    }
+    log->flushing = true;
     sim_disk_sync(env, KAFKA_TOKEN_METALOG | (uint64_t)(log->truncations & 0xffff) << 40 |
                            (uint64_t)log->end);
 }
 
-bool kafka_metalog_synced(struct kafka_metalog *log, uint64_t token)
+bool kafka_metalog_synced(struct kafka_metalog *log, struct sim_env *env, uint64_t token)
 {
+    log->flushing = false;
+    if (log->flushes_again) {
+        kafka_metalog_flush(log, env);
+    }
     const int64_t end = (int64_t)(token & ((UINT64_C(1) << 40) - 1));
     if ((token >> 40 & 0xffff) != (log->truncations & 0xffff) || end <= log->flushed) {
         return false;

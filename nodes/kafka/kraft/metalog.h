@@ -9,10 +9,11 @@
 #include "nodes/kafka/kraft/store.h"
 
 struct kafka_metalog {
-    struct kafka_log_end start; /* The end of the snapshot; zero if there is none. */
-    uint64_t snapshot;          /* Its position in its file. */
-    int64_t end;                /* One past the last record. */
-    int64_t flushed;            /* Durable below this. */
+    struct kafka_log_end start;   /* The end of the snapshot; zero if there is none. */
+    uint64_t snapshot;            /* Its position in its file. */
+    int64_t end;                  /* One past the last record. */
+    int64_t flushed;              /* Durable below this. */
+    bool flushing, flushes_again; /* One sync covers all that was appended during the last. */
     uint32_t truncations;       /* A sync begun before a truncation does not cover later records. */
     struct kafka_epochs epochs; /* From the last record of the snapshot on. */
 };
@@ -32,8 +33,8 @@ void kafka_metalog_adopt(struct kafka_metalog *log, struct sim_env *env, uint64_
 
 /* Flush all records. Pass the token of the resulting event to kafka_metalog_synced(), which returns
  * true if more records are durable than before. */
-void kafka_metalog_flush(const struct kafka_metalog *log, struct sim_env *env);
-bool kafka_metalog_synced(struct kafka_metalog *log, uint64_t token);
+void kafka_metalog_flush(struct kafka_metalog *log, struct sim_env *env);
+bool kafka_metalog_synced(struct kafka_metalog *log, struct sim_env *env, uint64_t token);
 
 /* ---- snapshot.c ---------------------------------------------------------------------------- */
 

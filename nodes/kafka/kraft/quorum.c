@@ -202,7 +202,7 @@ static void synced(struct kafka_quorum *q, struct sim_env *env, uint64_t token)
         if (position + 1 == sim_disk_end(env, KAFKA_FILE_QUORUM)) {
             kafka_quorum_ballot_saved(q, env);
         }
-    } else if (kafka_metalog_synced(&q->log, token)) {
+    } else if (kafka_metalog_synced(&q->log, env, token)) {
         (q->role == KAFKA_QUORUM_LEADER ? kafka_quorum_advance : kafka_quorum_fetch)(q, env);
     }
 }
