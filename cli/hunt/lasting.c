@@ -53,7 +53,8 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     for (const struct sim_plan_check *p = plan->checks; p < plan->checks + plan->check_count; p++) {
         const struct sim_check_state *state = sim_world_check(world, p->group, p->check);
         if (sim_check_is_called(plan, p, c->lasting->check)) {
-            tested |= state->exercised > 0;
+            /* A violation counts as a test, but it will not occur after the fix. */
+            tested |= state->exercised > (state->violated ? 1u : 0u);
             hit |= state->violated &&
                    (!crash || outcome_same_crash(state->detail + state->reason_at, crash));
         }
