@@ -15,6 +15,7 @@
 #define HITS_ENOUGH 10          /* To compare two scenarios. */
 #define HITS_FINAL 40
 #define PRICE_ENOUGH 40000 /* The whole test then takes about 0.2 s. */
+#define PRICE_HIGH 400000  /* And at this price about 2 s. */
 #define SEEDS_MIN 10
 #define SEEDS_MAX 20000
 #define STALE_CHANGES_MAX 60
@@ -53,8 +54,7 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     for (const struct sim_plan_check *p = plan->checks; p < plan->checks + plan->check_count; p++) {
         const struct sim_check_state *state = sim_world_check(world, p->group, p->check);
         if (sim_check_is_called(plan, p, c->lasting->check)) {
-            /* A violation counts as a test, but it will not occur after the fix. */
-            tested |= state->exercised > (state->violated ? 1u : 0u);
+            tested |= state->exercised > 0 && !state->unprovoked;
             hit |= state->violated &&
                    (!crash || outcome_same_crash(state->detail + state->reason_at, crash));
         }
@@ -415,7 +415,12 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
             (void)try_tree(&c, loosen(narrow(lasting, start)), false, each);
         }
         improve(&c, budget * 3 / 4);
-        measure(&c, c.best, HITS_FINAL, budget / 4, &final);
+        /* To compare two scenarios of a rare failure takes more runs. */
+        if (!slow && price(&c.of_best) > PRICE_HIGH) {
+            lasting->budget = sim_muldiv64(budget, 4, 1);
+            improve(&c, lasting->budget / 4 * 3);
+        }
+        measure(&c, c.best, HITS_FINAL, lasting->budget / 4, &final);
         runner_release(&c.runner);
         progress_end();
     }

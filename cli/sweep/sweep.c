@@ -142,6 +142,9 @@ static void work(const struct sweep_request *request, struct board *board, uint3
         if (!send_outcome(out, outcome, sweep_outcome_bytes(&request->scenario->plan))) {
             _exit(3); /* The parent is gone. */
         }
+        if (request->until_failure && !outcome->met) {
+            atomic_store(&board->stop, true);
+        }
         free(outcome);
         atomic_store(&board->at[job], NO_SEED);
     }

@@ -66,6 +66,7 @@ struct sweep_request {
     uint64_t first_seed;
     uint64_t last_seed; /* Included. */
     uint32_t jobs;
+    bool until_failure; /* No further seed begins after one that misses an expectation. */
     /* Called with each outcome as it arrives, in no order; may be NULL. */
     void (*arrived)(void *context, const struct sweep_outcome *outcome);
     /* Called at intervals, for a progress bar. */

@@ -94,7 +94,8 @@ static bool run_test(struct suite *suite, const struct scenario *scenario)
     const struct sweep_request request = {.scenario = scenario,
                                           .first_seed = first,
                                           .last_seed = first + scenario->seeds - 1,
-                                          .jobs = suite->tests->jobs};
+                                          .jobs = suite->tests->jobs,
+                                          .until_failure = true};
     const uint64_t begin_ns = runner_wall_ns();
     struct sweep_result result;
     if (sweep_run(&request, &result) != SIM_OK) {

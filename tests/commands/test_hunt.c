@@ -29,6 +29,7 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
     shell("test -s $D/out/*.html && test -s $D/out/*.txt && test -s $D/out/shrunk/*.json");
     EXPECT_EXIT(1, "sweep $D/out --set seed=500 --junit $D/r.xml", "failed ", "0 of 1 test passed");
     shell("grep -q '<failure' $D/r.xml");
+    EXPECT_EXIT(1, "sweep $D/out --jobs 1", ", 1 seed in "); /* Its first seed fails. */
     EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--junit $D/r.xml", "2 of 2 tests passed");
     shell("test $(grep -c '<testsuite ' $D/r.xml) = 2 && ! grep -q '<failure' $D/r.xml");
     EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--shard 1/2", "1 of 1 test passed");
@@ -38,6 +39,14 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
                 "sweep $D/out --set 'clients=[]' --set 'faults=[]' --set duration=1ms "
                 "--set settle=0s",
                 "vacuous ", "UNMET");
+}
+
+Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
+{
+    write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R09_truncate_always\"]}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json --seeds 7000006..7000006 --jobs 1 --budget 1000000 --out $D/out",
+                "acked_durable");
+    EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
 }
 
 Test(hunt, raises_no_false_alarm_and_says_what_never_happened)
