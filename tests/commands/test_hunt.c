@@ -72,6 +72,12 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/only_copy_of_term_corrupt.json");
 }
 
+Test(hunt, kafka_passes_its_own_findings)
+{
+    EXPECT_EXIT(0, "run tests/kafka/static_member_misses_rebalance.json");
+    EXPECT_EXIT(0, "run tests/kafka/processors_write_at_once.json");
+}
+
 Test(hunt, finds_the_bug_of_a_process)
 {
     write_system("{\"nodes\": [{\"kind\": \"process\", \"count\": 1, \"config\": {\"command\": "

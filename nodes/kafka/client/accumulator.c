@@ -21,12 +21,14 @@ void kafka_producer_know_topics(struct kafka_producer *p, struct sim_env *env)
 }
 
 /* The wall time, to Kafka's precision of a millisecond. The checks tell batches apart by it, so the
- * clock's error makes up the rest: that differs if the clock stands still or repeats a time. */
+ * clock's error makes up the rest: that differs if the clock stands still or repeats a time. The
+ * node's place tells apart two processors that write the same input at the same time. */
 static uint64_t stamp_of(const struct sim_env *env, uint64_t created_ns)
 {
     enum { PRIME_BELOW_MS = 999983 };
     const uint64_t wall_ns = sim_wall_ns(env);
-    return wall_ns + (created_ns - wall_ns) % PRIME_BELOW_MS;
+    const uint32_t place = sim_self(env) - sim_group_member(env, 0);
+    return wall_ns + (created_ns - wall_ns + place) % PRIME_BELOW_MS;
 }
 
 static struct kafka_pending *new_batch(struct kafka_producer *p, struct sim_env *env,

@@ -8,6 +8,7 @@
  *                Completing --------------------/
  *
  * A new member chooses its own id and joins with generation -1. */
+#include "nodes/kafka/common/observation.h"
 #include "nodes/kafka/coordinator/groups.h"
 
 /* ---- Rebalances ---------------------------------------------------------------------------- */
@@ -105,6 +106,11 @@ void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
     for (uint32_t i = 0; i < g->count; i++) {
         if (g->members[i].waiting.number) {
             answer_join(x, g, &g->members[i]);
+        } else { /* Like a removed member, it keeps its old partitions until it finds out. */
+            sim_observe(x->env, SIM_NOBODY,
+                        &(struct kafka_observation){.what = KAFKA_SAW_REMOVAL,
+                                                    .group = g->id,
+                                                    .member = (uint64_t)g->members[i].id});
         }
     }
 }
