@@ -214,6 +214,11 @@ static void draw_long(struct draw *d, struct menu *m, const struct family *famil
     (void)add_fault(d, whole_ms(at_ns), action);
 }
 
+static const cJSON *first_has(const struct family *f, const char *key)
+{
+    return tree_get(cJSON_GetArrayItem(f->templates, 0), key);
+}
+
 /* A random family of a real program whose first template has the key `action` or `other`. */
 static const struct family *real_family(struct draw *d, const struct menu *m, const char *action,
                                         const char *other)
@@ -222,7 +227,7 @@ static const struct family *real_family(struct draw *d, const struct menu *m, co
     uint64_t seen = 0;
     for (const struct family *f = m->families; f < m->families + m->count; f++) {
         if (sim_plan_group_kind(d->plan, f->group)->stopped && !f->favoured &&
-            (tree_get(f->templates->child, action) || tree_get(f->templates->child, other)) &&
+            (first_has(f, action) || first_has(f, other)) &&
             sim_rng_between(&d->rng, 0, seen++) == 0) {
             chosen = f;
         }
@@ -235,8 +240,7 @@ static cJSON *add_stops(struct draw *d, const struct family *f, const char *role
 {
     const uint64_t t = d->timeouts_ns[f->group];
     cJSON *action = cJSON_CreateObject();
-    tree_set(action, tree_get(f->templates->child, "kill") ? "kill" : "crash",
-             draw_selector(d, f->group, role));
+    tree_set(action, first_has(f, "kill") ? "kill" : "crash", draw_selector(d, f->group, role));
     const uint64_t later_ns = sim_rng_between(&d->rng, 0, (d->duration_ns - d->warm_up_ns) / 3);
     cJSON *fault = add_fault(d, d->warm_up_ns + whole_ms(later_ns), action);
     const uint64_t for_ns = draw_on_log_scale(d, t / 64, t / 2);
@@ -251,8 +255,7 @@ static bool draw_cuts_during_syncs(struct draw *d, const struct menu *m)
 {
     const struct family *cut = real_family(d, m, "crash", "crash");
     const struct family *slow = real_family(d, m, "disk", "disk");
-    if (!cut || !slow || slow->group != cut->group ||
-        !tree_get(tree_get(slow->templates->child, "disk"), "sync")) {
+    if (!cut || !slow || slow->group != cut->group || !tree_get(first_has(slow, "disk"), "sync")) {
         return false;
     }
     const uint64_t t = d->timeouts_ns[cut->group];

@@ -382,6 +382,15 @@ def long_etcd_never_serves_after_a_kill_in_its_first_start():
     assert later["verdicts"]["liveness"] == "holds"
 
 
+def long_a_hunt_cuts_the_power_during_a_stalled_sync():
+    need("etcd", "3.4.16")
+    group = {"kind": "server", "count": 1, "config": {"product": "etcd", "version": "3.4.16"}}
+    Path("system.json").write_text(json.dumps({"nodes": [group], "checks": ["no_lost_writes"]}))
+    words = ("--seeds", "1..80", "--jobs", 1, "--findings", 1, "--budget", 0)
+    result = fallacy("hunt", "system.json", "--trust", "--json", *words, code=1)
+    assert [finding["check"] for finding in result["findings"]] == ["no_lost_writes"], result
+
+
 def long_etcd_swarm():
     need("etcd")
     fallacy("sweep", ROOT / "scenarios/servers/swarm_etcd.json", "--trust", "--seeds", "1..6", "--jobs", 1)
