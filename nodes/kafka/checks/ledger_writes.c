@@ -118,6 +118,9 @@ static void note_result(struct kafka_ledger *l, uint32_t node, const struct kafk
     struct kafka_write *write = kafka_write_of(l, o->partition, o->first_value, o->created_ns);
     if (o->error) {
         kafka_account(l, node)->given_up += o->count;
+        /* Its last request may still be on the way. */
+        kafka_account(l, node)->timed_out |=
+            write && (o->error == KAFKA_EXPIRED || o->error == KAFKA_RD_MSG_TIMED_OUT);
     } else if (o->what == KAFKA_SAW_REFUSAL) {
         kafka_account(l, node)->refused += o->count;
     } else if (write && o->what == KAFKA_SAW_SPLIT) {

@@ -16,9 +16,10 @@ enum kafka_zk_timer {
 };
 
 struct kafka_zk_partition {
-    int32_t version; /* Of the state znode that the replica's role is based on. */
-    bool proposed;   /* The leader has tried to replace that version. */
-    bool unreported; /* The controller has not been told of a new ISR. */
+    struct kafka_partition_info state; /* As in its znode; UpdateMetadata may be older. */
+    int32_t version;                   /* Of the state znode that the replica's role is based on. */
+    bool proposed;                     /* The leader has tried to replace that version. */
+    bool unreported;                   /* The controller has not been told of a new ISR. */
 };
 
 struct kafka_zk_broker {

@@ -21,7 +21,7 @@ void kafka_zk_adopt(struct kafka_broker *b, struct sim_env *env, struct zk_bytes
         !node_grow(env, &z->partitions, &z->partition_capacity, number, sizeof *z->partitions)) {
         return;
     }
-    b->image.partitions[number] = state;
+    b->image.partitions[number] = z->partitions[number].state = state;
     z->partitions[number].version = version;
     z->partitions[number].proposed = false;
     if (slot && slot->replica.role == KAFKA_FOLLOWER && state.leader == (int32_t)b->self &&

@@ -11,7 +11,7 @@ static void write_isr(struct kafka_broker *b, struct sim_env *env, const struct 
     char path[ZK_PATH_BYTES];
     uint8_t bytes[KAFKA_RECORD_BYTES];
     struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
-    struct kafka_partition_info state = b->image.partitions[r->partition];
+    struct kafka_partition_info state = b->zk->partitions[r->partition].state;
     state.isr = r->pending_isr;
     state.partition_epoch = r->partition_epoch + 1;
     state.recovering = false;
