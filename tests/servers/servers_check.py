@@ -157,6 +157,20 @@ def test_the_sync_of_a_new_file_commits_earlier_renames():
         assert log_lines("r.db")[-1] == files, log_lines("r.db")
 
 
+def test_the_sync_of_a_new_file_commits_earlier_new_files():
+    """Redis relies on this when its manifest names a new log file."""
+    Path("manifest.py").write_text(
+        "import os, socket, time\nprint('files:', *sorted(os.listdir()), flush=True)\n"
+        "os.open('log', os.O_CREAT | os.O_WRONLY)\n"
+        "os.fsync(os.open('manifest', os.O_CREAT | os.O_WRONLY))\n"
+        "listener = socket.create_server(('', 1))\ntime.sleep(100)\n")
+    file = scenario({"command": "/usr/bin/python3 -S {product}/manifest.py"}, faults=POWER_CUT)
+    for survive_any, files in (("false", "files: log manifest"), ("true", "files: manifest")):
+        run(file, "--out", "r.db", "--level", "trace",
+            "--set", f'nodes[0].host={{"disk": {{"survive_any": {survive_any}}}}}')
+        assert log_lines("r.db")[-1] == files, log_lines("r.db")
+
+
 def test_a_write_in_doubt_is_not_repeated():
     result = run(toy("drops_answers"), "--out", "r.db", "--level", "trace")
     writes = [line for line in log_lines("r.db") if line.startswith("write ")]

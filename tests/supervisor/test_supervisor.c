@@ -243,7 +243,8 @@ Test(supervisor, a_sync_covers_one_file)
 {
     rig_plan(&stage, 1);
     cr_expect_str_eq(after_power_cut("echo A >a; echo B >b"), "");
-    cr_expect_str_eq(after_power_cut("echo A >a; echo B >b; sync b; echo more >>b"), "b=B\n");
+    cr_expect_str_eq(after_power_cut("echo B >b; echo A >a; sync b; echo more >>b"), "b=B\n");
+    cr_expect_str_eq(after_power_cut("echo A >a; echo B >b; sync b"), "a=\nb=B\n");
     cr_expect_str_eq(after_power_cut("echo A >a; sync ."), "a=\n");
     cr_expect_str_eq(after_power_cut("mkdir d; echo A >d/a; echo B >d/b; sync d/a"), "d/a=A\n");
     cr_expect_str_eq(after_power_cut("echo A >a; echo B >b; sync"), "a=A\nb=B\n");
@@ -361,7 +362,7 @@ Test(supervisor, a_kill_strikes_exactly_between_two_calls)
     tie(SIM_FAULT_KILL, true, SIM_CALL_RENAME, "");
     EXPECT_OUTPUT(0, "2 a.log 2 b 4 total .\n" ENDED);
     tie(SIM_FAULT_CRASH, true, SIM_CALL_SYNC, "");
-    EXPECT_OUTPUT(0, "2 b.tmp .\n" ENDED);
+    EXPECT_OUTPUT(0, "0 a.log 2 b.tmp 2 total .\n" ENDED);
     tie(SIM_FAULT_KILL, true, SIM_CALL_REMOVE, "*.other");
     EXPECT_OUTPUT(0, "2 b .\n" ENDED);
 }

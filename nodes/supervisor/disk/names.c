@@ -210,7 +210,7 @@ static void forget(struct disk *disk, struct renaming **link)
 }
 
 /* Forget the changes that are marked as durable, and all that they build on. A journal commits
- * the older renames as well. */
+ * all older changes as well. */
 static void commit(struct disk *disk)
 {
     const bool has_journal = !sim_outside_disk_knobs(disk->env)->survive_any;
@@ -223,9 +223,7 @@ static void commit(struct disk *disk)
         const struct place *place = renaming->to.folder ? &renaming->to : &renaming->from;
         const bool in_order = has_journal && !place->folder->is_open;
         for (struct renaming *older = renaming->older; older; older = older->older) {
-            const bool is_rename = older->from.folder && older->to.folder;
-            older->durable =
-                older->durable || (in_order && is_rename) || builds_on(renaming, older);
+            older->durable = older->durable || in_order || builds_on(renaming, older);
         }
         if (renaming->from.folder && renaming->to.inode) {
             bytes_sync(disk, renaming->subject, renaming->order, true);
