@@ -187,9 +187,11 @@ def test_a_failure_is_shrunk_explained_and_confirmed():
     assert "panic: cannot read the log" in fallacy("explain", "r.db", "--trust")
     points = fallacy("explain", "r.db", "--trust", "--inevitable", "--branches", 2, "--json")["inevitable"]
     assert points["points"][0]["violated"] == 2, points
-    fallacy("shrink", file, "--trust", "--out", "small.json")
+    fallacy("shrink", file, "--trust", "--out", "small.json",
+            "--set", 'nodes[0].config.command="/usr/bin/python3 -B -S {product}/toy_server.py {arguments}"')
     assert len(json.loads(Path("small.json").read_text())["faults"]) <= 2
     assert "pause" not in Path("small.json").read_text()
+    assert "toy_server.py" in Path("small.json").read_text(), "it runs another program"
     assert "Fixed" in fallacy("confirm", "r.db", "--trust", "--futures", 10,
                               "--set", 'nodes[0].config.arguments=""')
 

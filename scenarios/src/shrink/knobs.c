@@ -151,6 +151,10 @@ static bool standard_setting(struct sim_plan *plan, uint32_t group, uint32_t set
     if (setting >= node->kind->setting_count || is_standard(node, setting)) {
         return false;
     }
+    /* The texts of a real program choose its release and its guarantees. */
+    if (node->kind->settings[setting].type == SIM_SETTING_TEXT && !sim_plan_takes_snapshots(plan)) {
+        return false;
+    }
     set_all(plan, group, setting, sim_setting_standard(node, setting));
     return true;
 }
