@@ -398,6 +398,15 @@ def long_etcd_never_serves_after_a_kill_in_its_first_start():
     assert later["verdicts"]["liveness"] == "holds"
 
 
+def long_zookeeper_never_starts_after_a_kill_before_its_new_epoch():
+    need("zookeeper", "3.9.3")
+    file = ROOT / "scenarios/servers/zookeeper_killed_before_new_epoch.json"
+    assert run(file)["verdicts"]["starts_again"] == "violated"
+    later = run(file, "--set", "faults[1].after=rename", "--set", "faults[1].file=currentEpoch",
+                "--set", "expect.starts_again=holds")
+    assert later["verdicts"]["starts_again"] == "holds"
+
+
 def long_a_hunt_cuts_the_power_during_a_stalled_sync():
     need("etcd", "3.4.16")
     group = {"kind": "server", "count": 1, "config": {"product": "etcd", "version": "3.4.16"}}
