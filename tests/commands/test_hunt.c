@@ -70,6 +70,7 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/killed_at_start_with_corrupt_entry.json");
     EXPECT_EXIT(0, "run tests/raft/shut_down_after_failed_sync.json");
     EXPECT_EXIT(0, "run tests/raft/only_copy_of_term_corrupt.json");
+    EXPECT_EXIT(0, "run tests/raft/snapshot_contradicts_log.json");
 }
 
 Test(hunt, kafka_passes_its_own_findings)

@@ -50,7 +50,7 @@ void raft_verify_to(struct raft *r, uint64_t index)
 
 /* ---- Appending ---------------------------------------------------------------------------- */
 
-static bool matches(const struct raft *r, uint64_t prev_index, uint64_t prev_term)
+bool raft_matches(const struct raft *r, uint64_t prev_index, uint64_t prev_term)
 {
     if (prev_index > r->log.last) {
         return false;
@@ -130,7 +130,7 @@ void raft_on_append(struct raft *r, struct sim_env *env, const struct sim_event 
     if (!raft_hear_leader(r, env, event->from, append.term)) {
         return;
     }
-    if (!matches(r, append.a, append.b)) {
+    if (!raft_matches(r, append.a, append.b)) {
         if (append.a <= r->log.last || !raft_reorder_keep(r, env, &append)) {
             reject(r, env, event->from, &append);
         }

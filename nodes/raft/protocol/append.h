@@ -4,6 +4,8 @@
 
 #include "nodes/raft/state/state.h"
 
+/* Does the log agree with a leader's that has this term at this index? */
+bool raft_matches(const struct raft *r, uint64_t prev_index, uint64_t prev_term);
 void raft_on_append(struct raft *r, struct sim_env *env, const struct sim_event *event);
 /* Acknowledge the entries that are verified and durable; clears answers that are no longer due. */
 void raft_acknowledge(struct raft *r, struct sim_env *env);

@@ -88,7 +88,11 @@ void raft_on_install_snapshot(struct raft *r, struct sim_env *env, const struct 
         return;
     }
     if (chunk.a <= r->commit && !raft_has_bug(r, RAFT_R22)) {
-        raft_verify_to(r, chunk.a); /* We have all of that. */
+        /* We have all of that, unless a lost disk let two leaders commit different entries. An
+         * answer would then start the same exchange again at once. */
+        if (raft_matches(r, chunk.a, chunk.b) || raft_has_bug(r, RAFT_R20)) {
+            raft_verify_to(r, chunk.a);
+        }
         return;
     }
     if (!raft_snapshot_installing(r)) {

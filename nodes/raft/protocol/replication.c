@@ -94,7 +94,11 @@ static void stream(struct raft *r, struct sim_env *env, uint32_t place, struct o
     while (peer->flow == RAFT_FLOW_REPLICATE && peer->next <= end &&
            peer->next - peer->match <= peer->window &&
            peer->next - peer->match <= r->config.pipeline_window) {
-        peer->next += send_append(r, env, place, message_limit(r, peer), out);
+        const uint32_t sent = send_append(r, env, place, message_limit(r, peer), out);
+        if (sent == 0) {
+            return;
+        }
+        peer->next += sent;
     }
 }
 
