@@ -27,6 +27,9 @@ enum action {
     SUBSCRIBE, /* A group finds an added partition, and starts at the latest offset. */
     PROCESS,
     COMMIT,
+    TAKE,   /* The member `batch` gets the partition. */
+    MISS,   /* It misses the generation `offset`; with 0, it is removed. */
+    REJOIN, /* It has the assignment of the generation `offset`. */
 };
 
 struct step {
@@ -62,6 +65,16 @@ static void take_step(void *ledger, struct sim_checker *checker, uint32_t node,
         const uint64_t words[] = {0, 1, (uint64_t)s->offset, 0};
         kafka_ledger_told(ledger, checker,
                           &(struct sim_told){&kafka_broker_kind, node, tell, words, 4});
+        return;
+    }
+    if (s->action >= TAKE) {
+        const enum kafka_observed what = s->action == TAKE   ? KAFKA_SAW_ASSIGNMENT
+                                         : s->action == MISS ? KAFKA_SAW_REMOVAL
+                                                             : KAFKA_SAW_JOINED;
+        kafka_ledger_observed(
+            ledger, checker, node,
+            &(struct kafka_observation){
+                .what = what, .index = (uint32_t)s->offset, .group = 1, .member = (uint64_t)s->batch});
         return;
     }
     struct kafka_observation o = {.what = seen[s->action],
@@ -186,6 +199,16 @@ Test(kafka_ledger, a_group_may_skip_only_the_start_of_an_added_partition)
            {PROCESS, 2}, {COMMIT, 4});
     EXPECT(AS_DOCUMENTED, "never processed; the first is at offset 2", {SUBSCRIBE},
            {WRITE, 0, 'a', SAFE}, {WRITE, 2, 'b', SAFE}, {PROCESS, 0}, {COMMIT, 4});
+}
+
+Test(kafka_ledger, a_member_that_missed_a_rebalance_is_an_owner_again_once_it_rejoins)
+{
+    const char *two = "another member owned";
+    EXPECT(AS_DOCUMENTED, two, {TAKE, 0, 'a'}, {TAKE, 0, 'b'});
+    EXPECT(AS_DOCUMENTED, NULL, {TAKE, 0, 'a'}, {MISS, 2, 'a'}, {TAKE, 0, 'b'});
+    EXPECT(AS_DOCUMENTED, NULL, {MISS, 2, 'a'}, {REJOIN, 1, 'a'}, {TAKE, 0, 'a'}, {TAKE, 0, 'b'});
+    EXPECT(AS_DOCUMENTED, NULL, {MISS, 0, 'a'}, {REJOIN, 3, 'a'}, {TAKE, 0, 'a'}, {TAKE, 0, 'b'});
+    EXPECT(AS_DOCUMENTED, two, {MISS, 2, 'a'}, {REJOIN, 2, 'a'}, {TAKE, 0, 'a'}, {TAKE, 0, 'b'});
 }
 
 Test(kafka_ledger, a_batch_is_lost_to_a_leader_with_a_longer_log_that_diverges)

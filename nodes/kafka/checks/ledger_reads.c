@@ -40,6 +40,8 @@ static struct kafka_share *share_of(struct kafka_ledger *l, uint32_t node,
     return share;
 }
 
+#define FOR_EVER (UINT64_C(1) << 32) /* Beyond every generation. */
+
 /* A member that was removed goes on until it finds out; fencing must make that harmless. */
 static bool is_member(const struct kafka_ledger *l, uint64_t member)
 {
@@ -282,12 +284,16 @@ void kafka_reads_observed(struct kafka_ledger *l, uint32_t node, const struct ka
     case KAFKA_SAW_JOINED:
         kafka_raise(&account->join_max_ns, now_ns + 1 - account->joining_ns);
         account->joining_ns = 0;
+        if (!is_member(l, o->member) &&
+            o->index >= kafka_recall(l, KAFKA_KEY_REMOVED, 0, o->member)) {
+            kafka_retain(l, KAFKA_KEY_REMOVED, 0, o->member, 0);
+        }
         break;
     case KAFKA_SAW_REBALANCE:
         kafka_account(l, first_member(l, o->group, node))->rebalances++;
         break;
     case KAFKA_SAW_REMOVAL:
-        kafka_retain(l, KAFKA_KEY_REMOVED, 0, o->member, 1);
+        kafka_retain(l, KAFKA_KEY_REMOVED, 0, o->member, o->index ? o->index : FOR_EVER);
         break;
     default:
         note_of_partition(l, node, o);

@@ -20,7 +20,8 @@ static void set_joined(struct kafka_consumer *c, struct sim_env *env, bool joine
         c->group.joined = joined;
         kafka_consumer_observe(
             c, env,
-            (struct kafka_observation){.what = joined ? KAFKA_SAW_JOINED : KAFKA_SAW_JOINING});
+            (struct kafka_observation){.what = joined ? KAFKA_SAW_JOINED : KAFKA_SAW_JOINING,
+                                       .index = (uint32_t)c->group.generation});
     }
 }
 

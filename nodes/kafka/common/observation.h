@@ -32,10 +32,10 @@ enum kafka_observed {
     KAFKA_SAW_ASSIGNMENT,   /* partition */
     KAFKA_SAW_REVOCATION,   /* partition */
     KAFKA_SAW_JOINING,      /* It has no assignment from now on. */
-    KAFKA_SAW_JOINED,
+    KAFKA_SAW_JOINED,       /* index: the generation. */
     /* By group coordinators, all with `group`: */
     KAFKA_SAW_REBALANCE,
-    KAFKA_SAW_REMOVAL, /* member */
+    KAFKA_SAW_REMOVAL, /* member; index: the generation that a static one has missed, else 0. */
     KAFKA_SAW_COMMIT,  /* partition, offset */
     KAFKA_SAW_EXPIRY,  /* partition: its offset had no subscriber, and is deleted. */
 };

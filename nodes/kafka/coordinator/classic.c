@@ -109,6 +109,7 @@ void kafka_classic_tick(const struct kafka_context *x, struct kafka_group *g)
         } else { /* Like a removed member, it keeps its old partitions until it finds out. */
             sim_observe(x->env, SIM_NOBODY,
                         &(struct kafka_observation){.what = KAFKA_SAW_REMOVAL,
+                                                    .index = (uint32_t)g->generation,
                                                     .group = g->id,
                                                     .member = (uint64_t)g->members[i].id});
         }
