@@ -304,6 +304,19 @@ Test(election, rejects_a_term_that_goes_back_after_a_crash)
     expect_violated(SIM_CHECK_TERM_MONOTONIC, "n1 wrote term 1 to a disk that already had term 4");
 }
 
+/* ... or after another record became corrupt, ... */
+Test(election, rejects_the_older_copy_of_a_term_if_the_newer_is_whole)
+{
+    enter(N1, 3, SIM_NOBODY);
+    put(N1, HARD, 1, 3, 0);
+    enter(N1, 4, SIM_NOBODY);
+    sim_checks_corrupted(world->nodes[N1].checks, N1);
+    expect_clean();
+    put(N1, HARD, 0, 3, 0);
+    sync_disk(N1);
+    expect_violated(SIM_CHECK_TERM_MONOTONIC, "n1 wrote term 3 to a disk that already had term 4");
+}
+
 /* ... and so is a lower term in memory (R21). */
 Test(election, rejects_a_term_that_goes_back_in_memory)
 {
