@@ -62,6 +62,21 @@ static bool has_needed(const struct draw *d, uint32_t g, const cJSON *variant)
     return !tree_get(variant, "needs");
 }
 
+/* Does an administrator in these faults, or lists of faults, change a setting that is fixed? */
+static bool changes(const cJSON *faults, const cJSON *fixed)
+{
+    const cJSON *set = tree_get(tree_get(faults, "admin"), "set");
+    const cJSON *items = cJSON_IsArray(faults) ? faults : set;
+    const cJSON *item;
+    cJSON_ArrayForEach(item, items)
+    {
+        if (set ? tree_get(fixed, item->string) != NULL : changes(item, fixed)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Does the variant agree with the scenario, and with the variants chosen so far? */
 static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
 {
@@ -70,6 +85,8 @@ static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
     return agrees(tree_get(group, "count"), tree_get(variant, "count")) &&
            agrees(tree_get(group, "config"), tree_get(variant, "config")) &&
            agrees(d->system->fixed[g], tree_get(variant, "config")) &&
+           !changes(tree_get(variant, "setup"), d->system->fixed[g]) &&
+           !changes(tree_get(variant, "faults"), d->system->fixed[g]) &&
            agrees(tree_get(group, "host"), tree_get(variant, "host")) &&
            has_needed(d, g, variant) && !(tree_get(variant, "host") && states(d, "hosts")) &&
            !(tree_get(variant, "clients") && d->system->asked != g) &&

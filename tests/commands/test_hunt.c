@@ -128,6 +128,16 @@ Test(hunt, keeps_what_the_scenario_states)
           "grep -qF \"$word\" $D/out/*.json || exit 1; done");
 }
 
+Test(hunt, lets_no_administrator_change_a_stated_setting)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..30 --json >$D/open.json");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..30 --json --set 'nodes[0].config={"
+                   "\"pre_vote\": true, \"election_timeout\": \"1s..2s\", "
+                   "\"initial_cluster_state\": \"new\"}' >$D/stated.json");
+    shell("grep -qF '\"admin\"' $D/open.json && ! grep -qF '\"admin\"' $D/stated.json");
+}
+
 Test(hunt, draws_the_faults_that_it_is_told_to)
 {
     write_system("{\"nodes\": [{\"kind\": \"process\", \"count\": 1, \"config\": {\"command\": "
