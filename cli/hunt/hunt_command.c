@@ -212,6 +212,22 @@ static bool work_out(struct hunt *h)
     return true;
 }
 
+/* A runaway may be a bug too, but no check says so, and so its scenario is no test. */
+static bool save_cut_short(struct hunt *h)
+{
+    const uint64_t seed = h->search.firsts[HUNT_CUT_SHORT].seed;
+    if (h->search.counts[HUNT_CUT_SHORT] == 0) {
+        return true;
+    }
+    SIM_APPEND(h->cut_short, "%s/cut_short", h->out);
+    (void)mkdir(h->cut_short, 0777);
+    SIM_APPEND(h->cut_short, "/%" PRIu64 ".json", seed);
+    cJSON *tree = hunt_draw(&h->system, seed, false);
+    const bool saved = tree_save(tree, h->system.stated.file, h->cut_short);
+    cJSON_Delete(tree);
+    return saved;
+}
+
 /* ---- The command ----------------------------------------------------------------------------- */
 
 static int hunt(struct hunt *h)
@@ -224,11 +240,12 @@ static int hunt(struct hunt *h)
         return EXIT_INPUT;
     }
     const bool existed = access(h->out, F_OK) == 0;
-    if (!make_folder(h->out) || !hunt_search_run(&h->search) || !work_out(h)) {
+    if (!make_folder(h->out) || !hunt_search_run(&h->search) || !save_cut_short(h) ||
+        !work_out(h)) {
         return EXIT_INPUT;
     }
     if (!existed) {
-        (void)rmdir(h->out); /* It stays if it has findings. */
+        (void)rmdir(h->out); /* It stays if it has files. */
     }
     if (h->search.tally.seeds == 0 && !interrupted()) {
         const struct hunt_search *s = &h->search;

@@ -125,6 +125,9 @@ void hunt_report_text(const struct hunt *h)
     }
     (void)printf("\n");
     print_skipped(s, HUNT_CUT_SHORT, "cut short");
+    if (h->cut_short[0]) {
+        (void)printf("  scenario     %s\n", h->cut_short);
+    }
     print_skipped(s, HUNT_REFUSED, "skipped, because the draw contradicts the scenario");
     (void)printf("%s%" PRIu32 " finding%s in %" PRIu64
                  " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
@@ -188,6 +191,7 @@ bool hunt_report_json(const struct hunt *h)
         (void)cJSON_AddItemToArray(findings, finding_json(&s->causes[i], &h->findings[i]));
     }
     add_skipped(object, "cut_short", s, HUNT_CUT_SHORT);
+    add_file(tree_get(object, "cut_short"), "scenario", h->cut_short);
     add_skipped(object, "skipped", s, HUNT_REFUSED);
     add_exercised(object, h);
     return result_json_print(object);

@@ -27,6 +27,7 @@ struct hunt {
     struct hunt_system system;
     struct hunt_search search;
     struct hunt_finding *findings; /* One for each cause of the search. */
+    char cut_short[PATH_MAX];      /* The scenario of the first such seed, or "". */
 };
 
 void hunt_report_text(const struct hunt *hunt);

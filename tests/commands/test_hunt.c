@@ -203,7 +203,8 @@ Test(hunt, names_a_seed_that_runs_away)
 {
     write_system(RAFT);
     EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..40 --set max_events=10000",
-                "cut short. The first is");
+                "cut short. The first is", "/out/cut_short/");
+    EXPECT_EXIT(1, "run $D/out/cut_short/*.json", "the limit is 10000");
 }
 
 Test(hunt, shrink_writes_a_test)
