@@ -165,7 +165,7 @@ static bool view_log(const void *state, uint32_t log, struct sim_log_view *view)
     if (log == PAXOS_LOG) {
         return paxos_logs.view(state, log, view);
     }
-    const bool is_member = c->head == s->self || c->predecessor != SIM_NOBODY;
+    const bool is_member = s->started && (c->head == s->self || c->predecessor != SIM_NOBODY);
     *view =
         (struct sim_log_view){.epoch = c->config.epoch,
                               .leader = is_member ? sim_group_member(s->env, c->head) : SIM_NOBODY,

@@ -73,6 +73,11 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/snapshot_contradicts_log.json");
 }
 
+Test(hunt, chain_passes_its_own_finding)
+{
+    EXPECT_EXIT(0, "run tests/stores/chain_node_not_started.json");
+}
+
 Test(hunt, kafka_passes_its_own_findings)
 {
     EXPECT_EXIT(0, "run tests/kafka/static_member_misses_rebalance.json");
