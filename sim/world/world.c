@@ -1,5 +1,6 @@
 /* Building a world, and the one loop that runs it. */
 #include "sim/plan/messages.h"
+#include "sim/plan/configuration.h"
 #include "sim/world/world_internal.h"
 
 #include <stdio.h>
@@ -229,9 +230,18 @@ void sim_world_dispatch(struct sim_world *world, struct sim_env *env, const stru
 /* Of a group that has clients. */
 static enum sim_verdict progress_of(const struct sim_world *world, uint32_t group)
 {
-    return sim_clients_progressed(world, group)       ? SIM_HOLDS
-           : sim_faults_quorum_possible(world, group) ? SIM_STUCK
-                                                      : SIM_UNAVAILABLE;
+    if (sim_clients_progressed(world, group)) {
+        return SIM_HOLDS;
+    }
+    /* A service also needs a majority of each consensus group that it uses. */
+    for (uint32_t g = 0; g < world->plan->group_count; g++) {
+        const bool needed = g == group || (sim_group_names(world->plan, group, g) &&
+                                           sim_plan_group_kind(world->plan, g)->consensus);
+        if (needed && !sim_faults_quorum_possible(world, g)) {
+            return SIM_UNAVAILABLE;
+        }
+    }
+    return SIM_STUCK;
 }
 
 /* The liveness verdicts of a run that demanded progress. */
