@@ -112,6 +112,8 @@ const struct command commands[] = {
         SEED, SET,
         {"test", NULL, "write a regression test that fails with many seeds, instead of the "
             "smallest scenario"},
+        {"keep-settings", NULL, "keep the nodes' settings, because others may fail by design; those "
+            "of programs and servers always stay"},
         {"check", "NAME", "the check that must still fail (default: the first that is violated)"},
         {"budget", "N", "limit on the events of all attempts together (default: 150 million; "
             "50,000 if programs are nodes; 1 million with real servers)"},

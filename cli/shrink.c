@@ -66,6 +66,7 @@ struct shrink_request {
     uint64_t budget;
     bool json;
     bool test;
+    bool keep_settings;
 };
 
 static bool read_request(struct shrink_request *request, int argc, char **argv)
@@ -79,6 +80,7 @@ static bool read_request(struct shrink_request *request, int argc, char **argv)
         {"check", OPTION_TEXT, &request->check, NULL},
         {"budget", OPTION_U64, &request->budget, NULL},
         {"test", OPTION_FLAG, &request->test, NULL},
+        {"keep-settings", OPTION_FLAG, &request->keep_settings, NULL},
         {"json", OPTION_FLAG, &request->json, NULL},
         OPTION_ROWS_CODE,
         {NULL, OPTION_FLAG, NULL, NULL},
@@ -278,6 +280,7 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
                        .set_count = request->sets.count,
                        .out = request->out,
                        .save = shrink_save,
+                       .keeps_settings = request->keep_settings,
                        .budget = request->budget};
     if (request->budget == BUDGET_STEPS && !sim_plan_takes_snapshots(&scenario->plan)) {
         s.budget =

@@ -151,10 +151,6 @@ static bool standard_setting(struct sim_plan *plan, uint32_t group, uint32_t set
     if (setting >= node->kind->setting_count || is_standard(node, setting)) {
         return false;
     }
-    /* The texts of a real program choose its release and its guarantees. */
-    if (node->kind->settings[setting].type == SIM_SETTING_TEXT && !sim_plan_takes_snapshots(plan)) {
-        return false;
-    }
     set_all(plan, group, setting, sim_setting_standard(node, setting));
     return true;
 }
@@ -192,6 +188,10 @@ static bool shrink_settings(struct shrink *s)
 {
     bool smaller = try_change(s, plain_hosts, s->best.group_count, SIM_KNOB_ROWS_MAX);
     smaller = try_change(s, plain_clients, s->best.workload_count, SIM_KNOB_ROWS_MAX) || smaller;
+    /* The settings of a real program choose its release. */
+    if (s->keeps_settings || !sim_plan_takes_snapshots(&s->best)) {
+        return smaller;
+    }
     smaller = try_change(s, standard_setting, s->best.group_count, SIM_SETTINGS_MAX) || smaller;
     bool halved = true;
     while (halved && !shrink_is_over(s)) {

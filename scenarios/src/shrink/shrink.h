@@ -51,6 +51,7 @@ struct shrink {
     size_t set_count;
     uint64_t original_seed;
     struct shrink_size before;
+    bool keeps_settings; /* Of the nodes, and their bugs. */
 
     uint32_t luck;    /* Other seeds to try for each change. */
     uint64_t steps;   /* Taken so far, */
