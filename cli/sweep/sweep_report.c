@@ -485,7 +485,9 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
 {
     const struct sweep_result *result = report->result;
     const bool stopped = result->interrupted;
-    const uint32_t over_seeds = report->request->scenario->over_seeds_count;
+    /* A test that stops at a failure has too few seeds to judge their shares. */
+    const bool ended_early = report->request->until_failure && result->finding_count > 0;
+    const uint32_t over_seeds = ended_early ? 0 : report->request->scenario->over_seeds_count;
     size_t failures = 0, missing = 0, sometimes = 0;
     for (uint32_t i = 0; i < over_seeds; i++) {
         missing += !tally_judge(result->over_seeds, i).met;
