@@ -16,8 +16,7 @@ static bool states(const struct draw *d, const char *key)
     return tree_get(d->system->tree, key) || tree_get(tree_get(d->system->tree, "topology"), key);
 }
 
-/* The last of a group's parts that has the key; NULL if none has. */
-static const cJSON *declared(const struct draw *d, uint32_t group, const char *key)
+const cJSON *draw_declared(const struct draw *d, uint32_t group, const char *key)
 {
     const cJSON *found = NULL;
     DRAW_EACH_PART(d)
@@ -89,7 +88,8 @@ static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
            !changes(tree_get(variant, "faults"), d->system->fixed[g]) &&
            agrees(tree_get(group, "host"), tree_get(variant, "host")) &&
            has_needed(d, g, variant) && !(tree_get(variant, "host") && states(d, "hosts")) &&
-           !(tree_get(variant, "clients") && d->system->asked != g) &&
+           !(tree_get(variant, "clients") && d->asked != g) &&
+           !(cJSON_IsFalse(tree_get(variant, "heals")) && d->plan->group_count > 1) &&
            !(tree_get(variant, "unsafe") && d->system->stays_safe);
 }
 
@@ -146,7 +146,28 @@ static void add_check(struct draw *d, const char *name)
     }
 }
 
-/* Those that the parts declare, and those that the scenario has an expectation for. */
+/* A kind makes general promises, such as `all` and `linearizable`, only for its own group. */
+static void add_promises(struct draw *d, uint32_t group, const cJSON *names)
+{
+    const bool shared = d->plan->group_count > 1;
+    const cJSON *item;
+    cJSON_ArrayForEach(item, names)
+    {
+        const char *name = cJSON_IsString(item) ? item->valuestring : "crash_free";
+        char text[2 * SIM_NAME_MAX] = "";
+        SIM_APPEND(text, "%s.%s", d->plan->groups[group].name, name);
+        const uint32_t check = sim_check_meant(d->plan, group, text);
+        const bool general = check < SIM_CHECK_COUNT && check != SIM_CHECK_CRASH_FREE;
+        if (shared && strcmp(name, "all") == 0) {
+            add_promises(d, group, d->system->all_checks[group]);
+        } else {
+            add_check(d,
+                      shared && (general || names == d->system->all_checks[group]) ? text : name);
+        }
+    }
+}
+
+/* Those that the parts declare, unless the scenario lists its own, and those that it expects. */
 static void add_checks(struct draw *d)
 {
     bool safe = true;
@@ -157,13 +178,9 @@ static void add_checks(struct draw *d)
     }
     DRAW_EACH_PART(d)
     {
-        cJSON_ArrayForEach(item, tree_get(part->json, "checks"))
-        {
-            add_check(d, cJSON_GetStringValue(item));
-        }
-        cJSON_ArrayForEach(item, tree_get(safe ? part->json : NULL, "safe_checks"))
-        {
-            add_check(d, cJSON_GetStringValue(item));
+        if (!states(d, "checks")) {
+            add_promises(d, part->group, tree_get(part->json, "checks"));
+            add_promises(d, part->group, tree_get(safe ? part->json : NULL, "safe_checks"));
         }
     }
     cJSON_ArrayForEach(item, tree_get(d->tree, "expect"))
@@ -173,6 +190,9 @@ static void add_checks(struct draw *d)
             add_check(d, item->string);
         }
     }
+    if (!tree_lists(tree_get(d->tree, "checks"), "all")) {
+        add_check(d, "crash_free"); /* A crash ends the run, so it is always a finding. */
+    }
 }
 
 /* ---- Times and machines ---------------------------------------------------------------------- */
@@ -180,7 +200,7 @@ static void add_checks(struct draw *d)
 static uint64_t declared_time(const struct draw *d, uint32_t group, const char *key,
                               uint64_t otherwise_ns)
 {
-    return tree_time(declared(d, group, key), key, otherwise_ns);
+    return tree_time(draw_declared(d, group, key), key, otherwise_ns);
 }
 
 static uint64_t timeout_of(const struct draw *d, uint32_t group)
@@ -249,7 +269,14 @@ static void draw_machines(struct draw *d)
     DRAW_EACH_PART(d)
     {
         if (tree_get(part->json, "link") && !states(d, "links")) {
-            add_link(d, draw_fill(d, part->group, tree_get(part->json, "link")));
+            cJSON *rule = draw_fill(d, part->group, tree_get(part->json, "link"));
+            /* Other kinds may need their streams. */
+            if (d->plan->group_count > 1 && tree_get(rule, "transport") &&
+                !tree_get(rule, "between") && !tree_get(rule, "from")) {
+                const char *name = d->plan->groups[part->group].name;
+                tree_set(rule, "between", cJSON_CreateStringArray((const char *[]){name, name}, 2));
+            }
+            add_link(d, rule);
         }
     }
     for (uint32_t g = 0; !states(d, "hosts") && g < d->plan->group_count; g++) {
@@ -267,10 +294,11 @@ static void draw_machines(struct draw *d)
 /* `given` is what the declaration fixes, or NULL. */
 static cJSON *draw_workload(struct draw *d, int number, const cJSON *given)
 {
-    const uint32_t g = d->system->asked;
-    const uint64_t t = d->timeouts_ns[g];
+    const uint32_t g = d->asked;
+    uint64_t t = d->timeouts_ns[g];
+    raise_to(&t, 16 * d->system->round_trip_ns);
     const uint64_t count = DRAW_ONE_OF(d, 1, 2, 3, 5, 8);
-    const cJSON *mixes = tree_get(declared(d, g, "operations"), "operations");
+    const cJSON *mixes = tree_get(draw_declared(d, g, "operations"), "operations");
     char name[16] = "";
     cJSON *w = cJSON_CreateObject();
     SIM_APPEND(name, "client_%c", 'a' + number % 26);
@@ -306,7 +334,7 @@ static cJSON *draw_workload(struct draw *d, int number, const cJSON *given)
 /* In some runs the first workload stops early, and the second starts late. */
 static void draw_clients(struct draw *d, bool calm)
 {
-    const cJSON *given = tree_get(declared(d, d->system->asked, "clients"), "clients");
+    const cJSON *given = tree_get(draw_declared(d, d->asked, "clients"), "clients");
     const int count = given ? cJSON_GetArraySize(given) : (int)DRAW_ONE_OF(d, 1, 2);
     for (int i = 0; i < count; i++) {
         cJSON *w = draw_workload(d, i, cJSON_GetArrayItem(given, i));
@@ -316,6 +344,17 @@ static void draw_clients(struct draw *d, bool calm)
                           d->warm_up_ns + 1 + draw_on_log_scale(d, span_ns / 16, span_ns / 2));
         }
     }
+}
+
+static uint32_t draw_asked(struct draw *d)
+{
+    uint32_t asked = SIM_NOBODY;
+    for (uint32_t g = 0, seen = 0; g < d->plan->group_count; g++) {
+        if ((d->system->askable >> g & 1) && (!seen++ || sim_rng_between(&d->rng, 1, seen) == 1)) {
+            asked = g;
+        }
+    }
+    return asked;
 }
 
 /* ---- The whole ------------------------------------------------------------------------------- */
@@ -329,6 +368,7 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     (void)cJSON_AddStringToObject(d.tree, "why", "The system must survive these faults.");
     tree_set_seed(d.tree, seed);
     tree_merge(d.tree, system->tree);
+    d.asked = draw_asked(&d);
     for (uint32_t g = 0; g < d.plan->group_count; g++) {
         choose(&d, g, system->declared[g], false);
     }
@@ -337,14 +377,14 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     }
     draw_times(&d);
     draw_machines(&d);
-    if (system->asked != SIM_NOBODY) {
+    if (d.asked != SIM_NOBODY) {
         draw_clients(&d, calm);
     }
     if (!calm) {
         draw_faults(&d);
     }
     tree_set_time(d.tree, "duration", d.duration_ns);
-    if (model && system->asked != SIM_NOBODY && d.settle_ns == 0) {
+    if (model && tree_get(d.tree, "clients") && d.settle_ns == 0) {
         d.settle_ns = 100 * d.timeout_ns; /* A real server has its own time to settle. */
     }
     if (d.settle_ns > 0 && !states(&d, "settle")) {
@@ -353,11 +393,6 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     if (model && !states(&d, "max_events")) {
         (void)cJSON_AddNumberToObject(d.tree, "max_events", EVENTS_MAX);
     }
-    if (!states(&d, "checks")) {
-        add_checks(&d);
-    }
-    if (!tree_lists(tree_get(d.tree, "checks"), "all")) {
-        add_check(&d, "crash_free"); /* A crash ends the run, so it is always a finding. */
-    }
+    add_checks(&d);
     return d.tree;
 }

@@ -15,7 +15,9 @@ struct hunt_system {
     cJSON *families;        /* The faults that a kind can declare by name. */
     cJSON *declared[HUNT_GROUPS_MAX];
     cJSON *fixed[HUNT_GROUPS_MAX]; /* Its keys are the settings that are stated in any way. */
-    uint32_t asked;                /* The group that gets drawn clients; SIM_NOBODY: none. */
+    cJSON *all_checks[HUNT_GROUPS_MAX]; /* The names that "all" stands for in each group. */
+    uint32_t askable;                   /* The groups that may get drawn clients, as a bit set. */
+    uint64_t round_trip_ns;             /* With a sync, on the slowest stated links and disks. */
     bool stays_safe; /* The scenario asks for checks that an unsafe variant might violate. */
 };
 

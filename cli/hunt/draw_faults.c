@@ -72,8 +72,20 @@ static void collect(const struct draw *d, struct menu *m, uint32_t groups)
         {
             add_family(m, wanted || part->is_variant ? item : NULL, part->group, part->is_variant);
         }
-        m->heals &= !cJSON_IsFalse(tree_get(part->json, "heals"));
     }
+}
+
+/* All faults end, unless a group does without that and no other needs it. */
+static bool heals(const struct draw *d)
+{
+    bool needed = false;
+    bool waived = false;
+    for (uint32_t g = 0; g < d->plan->group_count; g++) {
+        const cJSON *value = tree_get(draw_declared(d, g, "heals"), "heals");
+        needed |= cJSON_IsTrue(value);
+        waived |= cJSON_IsFalse(value);
+    }
+    return needed || !waived;
 }
 
 static const struct family *any_family(struct draw *d, const struct menu *m)
@@ -189,7 +201,7 @@ static void draw_repeating(struct draw *d, struct menu *m, const struct family *
     const bool stops =
         (crashed && !is_blackout) || tree_get(fault, "kill") || tree_get(fault, "starve");
     const bool is_brief = stops || tree_get(fault, "disk") || for_ns < 4 * t;
-    if (!ends && is_brief && draw_percent(d, stops ? 60 : 25)) {
+    if (!ends && is_brief && !tree_get(fault, "after") && draw_percent(d, stops ? 60 : 25)) {
         draw_trigger(d, family->group, fault);
     }
 }
@@ -324,7 +336,7 @@ static bool draw_outages(struct draw *d)
 
 static void draw_random(struct draw *d)
 {
-    struct menu m = {.heals = true};
+    struct menu m = {.heals = heals(d)};
     collect(d, &m, sim_rng_u32(&d->rng) | 1u << sim_rng_u32(&d->rng) % d->plan->group_count);
     m.nested = draw_percent(d, 35);
     for (const struct family *family = m.families; family < m.families + m.count; family++) {

@@ -20,6 +20,7 @@ struct draw {
     const struct sim_plan *plan; /* Of what is stated. */
     struct sim_rng rng;
     cJSON *tree;
+    uint32_t asked; /* The group that gets drawn clients; SIM_NOBODY: none. */
     struct draw_part parts[DRAW_PARTS_MAX];
     uint32_t part_count;
     uint64_t timeouts_ns[HUNT_GROUPS_MAX];
@@ -36,6 +37,8 @@ struct draw {
     ((const uint64_t[]){__VA_ARGS__}[sim_rng_between(                                              \
         &(d)->rng, 0, sizeof((uint64_t[]){__VA_ARGS__}) / sizeof(uint64_t) - 1)])
 
+/* The last of a group's parts that has the key; NULL if none has. */
+const cJSON *draw_declared(const struct draw *d, uint32_t group, const char *key);
 bool draw_percent(struct draw *d, uint32_t share);
 /* Each doubling from `low` to `high` is about equally likely. */
 uint64_t draw_on_log_scale(struct draw *d, uint64_t low, uint64_t high);

@@ -189,7 +189,7 @@ static void describe(const struct hunt *h, size_t place, uint64_t budget)
                budget / (sim_plan_takes_snapshots(&h->system.stated.plan) ? 8 : 200));
     delegate(command_shrink,
              (const char *[]){"shrink", f->test, "--check", check, "--budget", events, "--out",
-                              f->shrunk, NULL},
+                              f->shrunk, "--keep-settings", NULL},
              "/dev/null", f->shrunk);
     const char *small = f->shrunk[0] ? f->shrunk : f->test;
     delegate(command_explain, (const char *[]){"explain", small, "--check", check, NULL},
@@ -204,6 +204,11 @@ static bool work_out(struct hunt *h)
     const uint32_t count = h->search.cause_count;
     const uint64_t budget = count > 4 ? h->budget / count * 4 : h->budget;
     for (uint32_t i = 0; i < count && budget > 0 && !interrupted(); i++) {
+        if (!h->json) {
+            (void)printf("Making a test of %s; a smaller --budget takes less time\n",
+                         h->findings[i].name);
+            (void)fflush(stdout);
+        }
         if (!save_test(h, i, budget)) {
             return false;
         }
@@ -250,8 +255,9 @@ static int hunt(struct hunt *h)
     if (h->search.tally.seeds == 0 && !interrupted()) {
         const struct hunt_search *s = &h->search;
         const enum hunt_end end = s->counts[HUNT_REFUSED] ? HUNT_REFUSED : HUNT_CUT_SHORT;
-        errors_in(h->file, 0, "no seed ran to its end; seed %" PRIu64 ": %s", s->firsts[end].seed,
-                  s->firsts[end].detail);
+        errors_in(h->file, 0, "no seed ran to its end; seed %" PRIu64 ": %s%s%s",
+                  s->firsts[end].seed, s->firsts[end].detail, h->cut_short[0] ? "; see " : "",
+                  h->cut_short);
         return EXIT_INPUT;
     }
     if (!h->json) {

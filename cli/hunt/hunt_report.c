@@ -18,8 +18,11 @@ static double seconds(uint64_t time_ns)
     return (double)whole_ms / 1e3;
 }
 
-/* "faults" and "checks" map names to numbers of seeds; "never_tested" and "never_sent" are lists.
- */
+/* Any system may meet these. */
+static const uint32_t common_faults[] = {SIM_FAULT_CRASH,     SIM_FAULT_KILL, SIM_FAULT_PAUSE,
+                                         SIM_FAULT_PARTITION, SIM_FAULT_LINK, SIM_FAULT_DISK};
+
+/* "faults" and "checks" map names to numbers of seeds; the keys with "never" are lists. */
 static void add_exercised(cJSON *object, const struct hunt *h)
 {
     const struct hunt_tally *tally = &h->search.tally;
@@ -31,6 +34,13 @@ static void add_exercised(cJSON *object, const struct hunt *h)
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         if (tally->faults[kind] > 0) {
             result_json_u64(faults, sim_fault_kind_name(kind), tally->faults[kind]);
+        }
+    }
+    cJSON *never_struck = tree_array(object, "never_struck");
+    for (size_t i = 0; i < sizeof common_faults / sizeof *common_faults; i++) {
+        if (tally->faults[common_faults[i]] == 0) {
+            (void)cJSON_AddItemToArray(never_struck,
+                                       cJSON_CreateString(sim_fault_kind_name(common_faults[i])));
         }
     }
     for (uint32_t g = 0; g < plan->group_count; g++) {
@@ -84,10 +94,10 @@ static void print_finding(const struct hunt_cause *cause, const struct hunt_find
                  " after %.2f cpu s\n  %s\n",
                  COLOUR_BOLD, o->check.text, sim_verdict_name(o->verdict), COLOUR_OFF, cause->count,
                  SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->detail);
-    (void)printf("  test         %s, of %" PRIu64 " seed%s", f->test, l->seeds,
+    (void)printf("  test         %s runs %" PRIu64 " seed%s", f->test, l->seeds,
                  SIM_PLURAL(l->seeds));
     if (l->runs > 0) {
-        (void)printf("; %" PRIu64 " of %" PRIu64 " new seeds failed", l->hits, l->runs);
+        (void)printf("; with the bug, %" PRIu64 " of %" PRIu64 " failed", l->hits, l->runs);
     }
     (void)printf("%s\n", l->reliable ? "" : "; it may miss the bug after other changes");
     const char *const files[][2] = {
@@ -119,6 +129,8 @@ void hunt_report_text(const struct hunt *h)
         add_exercised(exercised, h);
         print_list("Seeds with each fault", tree_get(exercised, "faults"));
         print_list("Seeds that tested each check", tree_get(exercised, "checks"));
+        print_list("Faults that never struck; --survives adds those that your system survives",
+                   tree_get(exercised, "never_struck"));
         print_list("Checks that were never tested", tree_get(exercised, "never_tested"));
         print_list("Messages that were never sent", tree_get(exercised, "never_sent"));
         cJSON_Delete(exercised);

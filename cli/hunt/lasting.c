@@ -29,6 +29,7 @@ struct sample {
     uint64_t events;                       /* Of the last run. */
     bool varies;                           /* Not all runs had the same number of events. */
     uint64_t tested;                       /* Runs that tested the check, */
+    uint64_t served;                       /* that served an operation, */
     uint64_t faults[SIM_FAULT_KIND_COUNT]; /* and that had each kind of fault. */
 };
 
@@ -66,6 +67,7 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     sample->varies |= sample->runs > 0 && sample->events != sim_world_events(world);
     sample->events = sim_world_events(world);
     sample->tested += tested;
+    sample->served += metrics.operations_ok > 0;
     sample->hits += hit;
     sample->failing_seed = hit ? sim_world_seed(world) : sample->failing_seed;
 }
@@ -284,6 +286,10 @@ static void improve(struct climb *c, uint64_t until)
             measure(c, c->best, c->of_best.hits + HITS_ENOUGH / 2, cost_max / 2, &c->of_best);
         }
     }
+    if (price(&c->of_best) <= PRICE_ENOUGH) { /* Its share is now known better. */
+        measure(c, c->best, HITS_FINAL, cost_max, &c->of_best);
+        thin_out(c, "faults", until, cost_max);
+    }
 }
 
 /* ---- The test -------------------------------------------------------------------------------- */
@@ -315,10 +321,13 @@ static cJSON *narrow(const struct lasting *lasting, const cJSON *start)
     if (!tree_lists(checks, "crash_free")) {
         (void)cJSON_AddItemToArray(checks, cJSON_CreateString("crash_free"));
     }
-    /* With convergence, all nodes are healed at the end, which other checks may need. */
-    if (loads && sim_plan_checks(&scenario.plan, SIM_CHECK_CONVERGENCE) &&
-        !tree_lists(checks, "convergence")) {
-        (void)cJSON_AddItemToArray(checks, cJSON_CreateString("convergence"));
+    /* The failure may need the healing or the final reads of other checks. */
+    for (uint32_t i = 0; loads && i < scenario.plan.check_count; i++) {
+        const struct sim_plan_check *c = &scenario.plan.checks[i];
+        const struct sim_check_name name = sim_check_name(&scenario.plan, c->group, c->check);
+        if (sim_check_heals(&scenario.plan, c) && !tree_lists(checks, name.text)) {
+            (void)cJSON_AddItemToArray(checks, cJSON_CreateString(name.text));
+        }
     }
     cJSON_Delete(limit);
     scenario_release(&scenario);
@@ -376,7 +385,7 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
     SIM_APPEND(text, "Regression test of %s", l->check);
     tree_set(test, "title", cJSON_CreateString(text));
     text[0] = '\0';
-    SIM_APPEND(text, "The check failed with: %s. ", l->detail);
+    SIM_APPEND(text, "The check first failed with: %s. ", l->detail);
     if (sample->runs > 0) {
         SIM_APPEND(text, "With the bug, %" PRIu64 " of %" PRIu64 " seeds failed. ", l->hits,
                    l->runs);
@@ -390,6 +399,7 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
     if (!tree_get(test, "expect") && !strstr(l->check, "lease_safety")) {
         demand(test, l->check, "holds", sample->tested, sample);
     }
+    demand(test, "operations_ok", ">= 1", sample->served, sample);
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         text[0] = '\0';
         SIM_APPEND(text, "faults_%s", sim_fault_kind_name(kind));

@@ -15,11 +15,11 @@ static const char families[] =
     ;
 
 /* For kinds that declare nothing. Only a replicated log is known to survive a crash. */
-static const char cautious[] =
-    "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\"], \"checks\": [\"all\"]}";
+static const char cautious[] = "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\"], "
+                               "\"heals\": true, \"safe_checks\": [\"all\"]}";
 static const char cautious_log[] =
     "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\", \"loss\", \"crash\"], "
-    "\"checks\": [\"all\"], \"options\": [[{\"count\": 3}, {\"count\": 5}]]}";
+    "\"heals\": true, \"safe_checks\": [\"all\"], \"options\": [[{\"count\": 3}, {\"count\": 5}]]}";
 
 /* The user's --set values, and then those that make a scenario of only nodes complete. */
 struct completion {
@@ -166,12 +166,14 @@ static bool add_families(struct hunt_system *system, uint32_t group, const char 
 }
 
 /* A scenario with a title and a duration was written for `run`. Its limits hold only under its own
- * faults, and its faults name a single node without a number. */
+ * faults, its checks only with safe settings, and its faults name a single node without a number.
+ */
 static void adapt_whole_scenario(struct hunt_system *system)
 {
     cJSON *expect = tree_get(system->tree, "expect");
     char names[400] = "";
     struct sim_measure measure;
+    system->stays_safe = true;
     for (cJSON *item = expect ? expect->child : NULL, *next; item; item = next) {
         next = item->next;
         if (sim_measure_find(&system->stated.plan, item->string, &measure)) {
@@ -223,7 +225,36 @@ static cJSON *fixed_settings(const struct hunt_system *system, uint32_t group)
             (void)cJSON_AddArrayToObject(fixed, name); /* It equals no declared value. */
         }
     }
+    /* The variants' timeouts are meant for the machines that a hunt draws. */
+    const char *timeout = tree_text(system->declared[group], "timeout_setting");
+    if (timeout && system->round_trip_ns > tree_time(system->declared[group], "timeout", 0) / 8) {
+        (void)tree_array(fixed, timeout);
+    }
     return fixed;
+}
+
+/* The ninth decile. */
+static uint64_t at_least(uint64_t time_ns, const struct sim_dist *dist)
+{
+    const uint64_t high_ns = sim_dist_sample(dist, UINT64_MAX / 10 * 9, UINT64_MAX / 10 * 9);
+    return high_ns > time_ns ? high_ns : time_ns;
+}
+
+static uint64_t round_trip(const struct sim_plan *plan)
+{
+    uint64_t delay_ns = 0;
+    uint64_t sync_ns = 0;
+    for (size_t i = 0; i < (size_t)plan->zone_count * plan->zone_count; i++) {
+        delay_ns = plan->base_ns[i] > delay_ns ? plan->base_ns[i] : delay_ns;
+    }
+    for (uint32_t i = 0; i < plan->link_count; i++) {
+        delay_ns = at_least(delay_ns, &plan->links[i].change.knobs.latency);
+    }
+    for (uint32_t i = 0; i < plan->node_count; i++) {
+        sync_ns = at_least(sync_ns, &plan->nodes[i].host.disk.sync_latency);
+    }
+    const uint64_t sum_ns = sim_add_sat(sim_add_sat(delay_ns, delay_ns), sync_ns);
+    return sum_ns < 3600 * SIM_S ? sum_ns : 3600 * SIM_S;
 }
 
 /* Does `expect` name a check that the part, or a variant in it, promises only in safe runs? */
@@ -246,12 +277,11 @@ static bool expects_safe_check(const cJSON *expect, const cJSON *part)
     return found;
 }
 
-/* The first group that has operations and serves no other group. None if nodes generate the load.
- */
-static uint32_t asked_group(const struct sim_plan *plan)
+/* The groups that have operations and serve no other group. None if nodes generate the load. */
+static uint32_t askable_groups(const struct sim_plan *plan)
 {
-    uint32_t asked = SIM_NOBODY;
-    for (uint32_t g = plan->group_count; g-- > 0;) {
+    uint32_t askable = 0;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_node_kind *kind = sim_plan_group_kind(plan, g);
         bool fits = false;
         for (uint32_t f = 0; f < SIM_FUNCTIONS_MAX; f++) {
@@ -261,11 +291,31 @@ static uint32_t asked_group(const struct sim_plan *plan)
             fits &= other == g || !sim_group_names(plan, other, g);
         }
         if (kind->generates_load) {
-            return SIM_NOBODY;
+            return 0;
         }
-        asked = fits ? g : asked;
+        askable |= (uint32_t)fits << g;
     }
-    return asked;
+    return askable;
+}
+
+static bool list_all_checks(struct hunt_system *system)
+{
+    struct sim_plan plan;
+    if (sim_plan_copy(&plan, &system->stated.plan) != SIM_OK) {
+        return errors_no_memory();
+    }
+    plan.check_count = 0;
+    const bool added = sim_plan_add_all_checks(&plan, true);
+    for (uint32_t g = 0; g < plan.group_count; g++) {
+        system->all_checks[g] = cJSON_CreateArray();
+    }
+    for (const struct sim_plan_check *c = plan.checks; added && c < plan.checks + plan.check_count;
+         c++) {
+        const char *name = sim_check_info(&plan, c->group, c->check).name;
+        (void)cJSON_AddItemToArray(system->all_checks[c->group], cJSON_CreateString(name));
+    }
+    sim_plan_release(&plan);
+    return added || errors_no_memory();
 }
 
 bool hunt_system_load(struct hunt_system *system, const char *file, const struct option_list *sets,
@@ -285,6 +335,7 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
     if (tree_get(system->tree, "duration") && tree_get(system->tree, "title")) {
         adapt_whole_scenario(system);
     }
+    system->round_trip_ns = round_trip(plan);
     for (uint32_t g = 0; g < plan->group_count; g++) {
         if (!load_declaration(system, g) || !add_families(system, g, survives)) {
             return false;
@@ -294,8 +345,8 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
             tree_get(system->tree, "checks") ||
             expects_safe_check(tree_get(system->tree, "expect"), system->declared[g]);
     }
-    system->asked = tree_get(system->tree, "clients") ? SIM_NOBODY : asked_group(plan);
-    return true;
+    system->askable = tree_get(system->tree, "clients") ? 0 : askable_groups(plan);
+    return list_all_checks(system);
 }
 
 void hunt_system_release(struct hunt_system *system)
@@ -306,5 +357,6 @@ void hunt_system_release(struct hunt_system *system)
     for (uint32_t g = 0; g < HUNT_GROUPS_MAX; g++) {
         cJSON_Delete(system->declared[g]);
         cJSON_Delete(system->fixed[g]);
+        cJSON_Delete(system->all_checks[g]);
     }
 }

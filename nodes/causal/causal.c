@@ -221,4 +221,6 @@ const struct sim_node_kind causal_kind = {
     .objects = 1U << SIM_OBJECT_REGISTER,
     .configuration = &(const struct sim_configuration){.review = review},
     .session_tokens = true,
+    .hunting =
+#include "nodes/causal/hunt.def"
 };

@@ -143,4 +143,6 @@ const struct sim_node_kind chain_kind = {
     .checks = checks,
     .check_count = sizeof checks / sizeof *checks,
     .configuration = &store_configuration,
+    .hunting =
+#include "nodes/chain/hunt.def"
 };

@@ -225,4 +225,6 @@ const struct sim_node_kind dynamo_kind = {
                                            .node = drawn_node,
                                            .message = drawn_message},
     .configuration = &dynamo_configuration,
+    .hunting =
+#include "nodes/dynamo/hunt.def"
 };

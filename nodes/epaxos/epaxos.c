@@ -259,4 +259,6 @@ const struct sim_node_kind epaxos_kind = {
     .check_count = sizeof checks / sizeof *checks,
     .objects = KV_OBJECTS,
     .configuration = &(const struct sim_configuration){.review = review},
+    .hunting =
+#include "nodes/epaxos/hunt.def"
 };

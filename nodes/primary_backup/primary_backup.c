@@ -350,6 +350,8 @@ const struct sim_node_kind primary_backup_kind = {
     .objects = KV_OBJECTS,
     .drawing = &drawing,
     .configuration = &pb_configuration,
+    .hunting =
+#include "nodes/primary_backup/hunt.def"
 };
 
 const struct sim_node_kind failover_monitor_kind = {

@@ -453,4 +453,6 @@ const struct sim_node_kind process_kind = {
     .objects = UINT32_C(1) << SIM_OBJECT_REGISTER | UINT32_C(1) << SIM_OBJECT_LIST,
     .checks = workloads_checks,
     .check_count = WORKLOADS_CHECKS,
+    .hunting =
+#include "nodes/process/hunt.def"
 };

@@ -98,4 +98,6 @@ const struct sim_node_kind sequential_kind = {
     PAXOS_TABLES,
     .configuration = &store_configuration,
     .session_tokens = true,
+    .hunting =
+#include "nodes/sequential/hunt.def"
 };

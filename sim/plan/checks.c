@@ -469,15 +469,20 @@ bool sim_plan_checks(const struct sim_plan *plan, uint32_t check)
     return false;
 }
 
+bool sim_check_heals(const struct sim_plan *plan, const struct sim_plan_check *c)
+{
+    const struct sim_node_kind *kind = plan->nodes[plan->groups[c->group].first_node].kind;
+    return c->check == SIM_CHECK_CONVERGENCE ||
+           (sim_check_is_own(c->check) && kind->checks[c->check - SIM_CHECKS_OF_KIND].asks);
+}
+
 bool sim_plan_heals(const struct sim_plan *plan)
 {
-    bool asks = false;
+    bool heals = false;
     for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        const struct sim_node_kind *kind = plan->nodes[plan->groups[c->group].first_node].kind;
-        asks |= sim_check_is_own(c->check) && kind->checks[c->check - SIM_CHECKS_OF_KIND].asks;
+        heals |= sim_check_heals(plan, &plan->checks[i]);
     }
-    return asks || sim_plan_checks(plan, SIM_CHECK_CONVERGENCE);
+    return heals;
 }
 
 bool sim_plan_settles(const struct sim_plan *plan)

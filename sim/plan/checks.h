@@ -99,6 +99,8 @@ struct sim_check_name sim_check_name(const struct sim_plan *plan, uint32_t group
 /* Does a name include this check of the plan? "all" includes every check. */
 bool sim_check_is_called(const struct sim_plan *plan, const struct sim_plan_check *check,
                          const char *name);
+/* Does the check heal all nodes at the end of the run, to compare or ask them? */
+bool sim_check_heals(const struct sim_plan *plan, const struct sim_plan_check *c);
 /* "holds", "sometimes"; "" if nothing is expected. */
 const char *sim_expected_name(uint32_t expected);
 

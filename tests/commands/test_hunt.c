@@ -44,7 +44,7 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
 Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R09_truncate_always\"]}]}");
-    EXPECT_EXIT(1, "hunt $D/s.json --seeds 7000006..7000006 --jobs 1 --budget 1000000 --out $D/out",
+    EXPECT_EXIT(1, "hunt $D/s.json --seeds 5..5 --jobs 1 --budget 1000000 --out $D/out",
                 "acked_durable");
     EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
 }
@@ -97,6 +97,16 @@ Test(hunt, finds_the_bug_of_a_process)
     EXPECT_EXIT(1, "sweep $D/out --trust", "failed ");
 }
 
+Test(hunt, takes_a_process_for_a_linearizable_store)
+{
+    /* Its three nodes do not replicate. */
+    write_system(
+        "{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": "
+        "\"/usr/bin/python3 -S nodes/process/example/store.py\"}}], \"duration\": \"3s\"}");
+    EXPECT_EXIT(1, "hunt $D/s.json --trust " QUICK "--seeds 1..20 --findings 1 --budget 0",
+                "linearizable violated");
+}
+
 Test(hunt, reports_a_process_that_never_starts_or_answers)
 {
     write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": \"false\"}}]}");
@@ -143,12 +153,75 @@ Test(hunt, lets_no_administrator_change_a_stated_setting)
     shell("grep -qF '\"admin\"' $D/open.json && ! grep -qF '\"admin\"' $D/stated.json");
 }
 
+static void write_kind(const char *kind, const char *bug)
+{
+    char text[200];
+    (void)snprintf(text, sizeof text, "{\"nodes\": [{\"kind\": \"%s\", \"bugs\": [%s]}]}", kind,
+                   bug);
+    write_system(text);
+}
+
+Test(hunt, tests_the_main_promise_of_each_replicated_kind)
+{
+    static const char *const promises[][2] = {
+        {"chain", "linearizable"},    {"epaxos", "linearizable"},
+        {"sequential", "sequential"}, {"causal", "causal_convergence"},
+        {"dynamo", "no_lost_writes"}, {"primary_backup", "linearizable"},
+        {"zookeeper", "linearizable"}};
+    for (size_t i = 0; i < sizeof promises / sizeof *promises; i++) {
+        char command[200];
+        write_kind(promises[i][0], "");
+        EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..30 >$D/report.txt");
+        (void)snprintf(command, sizeof command,
+                       "grep -q ' %s [0-9]' $D/report.txt && grep -q ' crash [0-9]' $D/report.txt",
+                       promises[i][1]);
+        shell(command);
+    }
+    write_kind("chain", "\"tail_reads_without_lease\"");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..30 --budget 0", "linearizable violated");
+}
+
+Test(hunt, judges_each_group_by_its_own_promises)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"raft\"}, {\"kind\": \"dynamo\"}, {\"kind\": \"echo\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..60", "election_safety", "dynamo.liveness");
+    EXPECT_EXIT(0, "hunt scenarios/commerce/orders_and_their_stores.json " QUICK "--seeds 1..10");
+}
+
+Test(hunt, draws_timeouts_that_suit_the_stated_network)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK
+                   "--seeds 1..60 --set 'topology={\"links\": [{\"latency\": \"40ms\"}]}'");
+}
+
+Test(hunt, takes_an_empty_list_of_checks)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(0,
+                "hunt $D/s.json " QUICK "--seeds 1..3 --set 'checks=[]' "
+                "--set expect.linearizable=holds",
+                " linearizable ");
+}
+
+Test(hunt, shrinks_a_finding_within_its_settings)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 400000 "
+                   "--set nodes[0].config.snapshot_threshold=100000");
+    shell("grep -q 100000 $D/out/shrunk/*.json");
+    EXPECT_EXIT(0, "shrink $D/out/*.json --budget 50000 --out $D/small.json");
+    shell("! grep -q snapshot_threshold $D/small.json");
+}
+
 Test(hunt, draws_the_faults_that_it_is_told_to)
 {
     write_system("{\"nodes\": [{\"kind\": \"process\", \"count\": 1, \"config\": {\"command\": "
                  "\"/usr/bin/python3 -S nodes/process/example/store.py\"}}], \"duration\": \"3s\", "
                  "\"checks\": [\"linearizable\"], \"clients\": [{\"think\": \"50ms\"}]}");
-    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..5", "0 findings");
+    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..5", "0 findings",
+                "survives\n  crash, kill");
     EXPECT_EXIT(1, "hunt $D/s.json --trust " QUICK "--survives kill,crash --findings 1 --budget 0",
                 "linearizable violated");
     shell("grep -q crash_free $D/out/*.json");

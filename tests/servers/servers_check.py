@@ -171,6 +171,26 @@ def test_the_sync_of_a_new_file_commits_earlier_new_files():
         assert log_lines("r.db")[-1] == files, log_lines("r.db")
 
 
+def test_redis_serves_an_unsynced_write_after_a_kill():
+    need("redis")
+    file = ROOT / "scenarios/servers/redis_serves_unsynced_write.json"
+    assert run(file)["verdicts"]["linearizable"] == "violated"
+    synced = run(file, "--set", 'faults[0]={"at": "900ms", "after": "sync", "kill": "n", "for": "100ms"}',
+                 "--set", "expect.linearizable=holds")
+    assert synced["verdicts"]["linearizable"] == "holds"
+
+
+def test_a_saved_test_keeps_the_final_reads_of_other_checks():
+    need("redis")
+    file = ROOT / "scenarios/servers/redis_serves_unsynced_write.json"
+    script = [{"at": f"{at}ms", "append": {"key": 1, "value": at}} for at in (500, 1000)]
+    script.append({"at": "2s", "read_list": {"key": 1}})
+    fallacy("shrink", file, "--trust", "--test", "--budget", 1, "--out", "test.json",
+            "--set", 'checks=["linearizable", "no_lost_writes"]',
+            "--set", f"clients[0].script={json.dumps(script)}")
+    assert "linearizable" in fallacy("sweep", "test.json", "--trust", code=1)
+
+
 def test_a_write_in_doubt_is_not_repeated():
     result = run(toy("drops_answers"), "--out", "r.db", "--level", "trace")
     writes = [line for line in log_lines("r.db") if line.startswith("write ")]
