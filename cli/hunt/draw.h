@@ -14,7 +14,7 @@ struct hunt_system {
     cJSON *tree;            /* What the user has stated, and the names of the groups. */
     cJSON *families;        /* The faults that a kind can declare by name. */
     cJSON *declared[HUNT_GROUPS_MAX];
-    cJSON *fixed[HUNT_GROUPS_MAX]; /* Its keys are the settings that are stated in any way. */
+    cJSON *fixed[HUNT_GROUPS_MAX];      /* Its keys are the settings that are stated in any way. */
     cJSON *all_checks[HUNT_GROUPS_MAX]; /* The names that "all" stands for in each group. */
     uint32_t askable;                   /* The groups that may get drawn clients, as a bit set. */
     uint64_t round_trip_ns;             /* With a sync, on the slowest stated links and disks. */

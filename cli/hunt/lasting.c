@@ -396,7 +396,9 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
     tree_set(test, "why", cJSON_CreateString(text));
     tree_set(test, "seeds", cJSON_CreateNumber((double)l->seeds));
     /* Only reads that bypass the log test lease_safety, and a fix may send them through the log. */
-    if (!tree_get(test, "expect") && !strstr(l->check, "lease_safety")) {
+    if (strstr(l->check, "lease_safety")) {
+        demand(test, "read_latency_mean", "> 0s", sample->tested, sample);
+    } else if (!tree_get(test, "expect")) {
         demand(test, l->check, "holds", sample->tested, sample);
     }
     demand(test, "operations_ok", ">= 1", sample->served, sample);

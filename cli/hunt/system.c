@@ -308,6 +308,10 @@ static bool list_all_checks(struct hunt_system *system)
     const bool added = sim_plan_add_all_checks(&plan, true);
     for (uint32_t g = 0; g < plan.group_count; g++) {
         system->all_checks[g] = cJSON_CreateArray();
+        /* The plan does not have the drawn clients yet. */
+        if ((system->askable >> g & 1) && !sim_plan_group_kind(&plan, g)->product) {
+            (void)cJSON_AddItemToArray(system->all_checks[g], cJSON_CreateString("liveness"));
+        }
     }
     for (const struct sim_plan_check *c = plan.checks; added && c < plan.checks + plan.check_count;
          c++) {

@@ -1,6 +1,6 @@
 /* Building a world, and the one loop that runs it. */
-#include "sim/plan/messages.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/messages.h"
 #include "sim/world/world_internal.h"
 
 #include <stdio.h>

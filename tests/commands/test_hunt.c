@@ -49,6 +49,15 @@ Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
     EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
 }
 
+Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
+{
+    write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
+                 "\"checks\": [\"lease_safety\"]}");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--findings 1 --budget 1000000");
+    EXPECT_EXIT(0, "sweep $D/out " NO_BUG "--set nodes[0].config.read_mode=log", "passed ");
+    EXPECT_EXIT(1, "sweep $D/out --set 'clients=[{\"operations\": {\"write\": 1}}]'", "vacuous ");
+}
+
 Test(hunt, raises_no_false_alarm_and_says_what_never_happened)
 {
     write_system(RAFT);
@@ -186,6 +195,9 @@ Test(hunt, judges_each_group_by_its_own_promises)
     write_system(
         "{\"nodes\": [{\"kind\": \"raft\"}, {\"kind\": \"dynamo\"}, {\"kind\": \"echo\"}]}");
     EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..60", "election_safety", "dynamo.liveness");
+    write_system("{\"nodes\": [{\"kind\": \"raft\", \"name\": \"a\"}, {\"kind\": \"raft\", "
+                 "\"name\": \"b\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..20", "b.liveness", "b.linearizable");
     EXPECT_EXIT(0, "hunt scenarios/commerce/orders_and_their_stores.json " QUICK "--seeds 1..10");
 }
 

@@ -71,10 +71,11 @@ static void take_step(void *ledger, struct sim_checker *checker, uint32_t node,
         const enum kafka_observed what = s->action == TAKE   ? KAFKA_SAW_ASSIGNMENT
                                          : s->action == MISS ? KAFKA_SAW_REMOVAL
                                                              : KAFKA_SAW_JOINED;
-        kafka_ledger_observed(
-            ledger, checker, node,
-            &(struct kafka_observation){
-                .what = what, .index = (uint32_t)s->offset, .group = 1, .member = (uint64_t)s->batch});
+        kafka_ledger_observed(ledger, checker, node,
+                              &(struct kafka_observation){.what = what,
+                                                          .index = (uint32_t)s->offset,
+                                                          .group = 1,
+                                                          .member = (uint64_t)s->batch});
         return;
     }
     struct kafka_observation o = {.what = seen[s->action],
