@@ -140,11 +140,12 @@ static void draw_trigger(struct draw *d, uint32_t group, cJSON *fault)
 }
 
 /* Healing does not bring back a node that has left. A slow leader keeps its place, but its clients
- * time out, so no system makes progress while such a fault outlasts the run. */
+ * time out, so no system makes progress while such a fault outlasts the run. Nor need it while an
+ * administrator's change does, such as that of a cut-off node without pre-vote. */
 static bool must_end(const struct menu *m, const cJSON *action)
 {
     const bool slows = tree_get(action, "link") || tree_get(tree_get(action, "disk"), "sync");
-    return tree_get(action, "leave") || (slows && !m->heals);
+    return tree_get(action, "leave") || ((slows || tree_get(action, "admin")) && !m->heals);
 }
 
 /* The time from a strike of the last fault: just after it begins, in its midst, or after it ends.
@@ -334,6 +335,18 @@ static bool draw_outages(struct draw *d)
     return any;
 }
 
+static bool waits_for_a_start(const struct draw *d)
+{
+    const cJSON *fault;
+    bool waits = false;
+    cJSON_ArrayForEach(fault, tree_get(d->tree, "faults"))
+    {
+        const char *call = tree_text(fault, tree_get(fault, "after") ? "after" : "before");
+        waits |= call && strcmp(call, sim_call_names[SIM_CALL_START]) == 0;
+    }
+    return waits;
+}
+
 static void draw_random(struct draw *d)
 {
     struct menu m = {.heals = heals(d)};
@@ -358,6 +371,9 @@ static void draw_random(struct draw *d)
     }
     for (uint64_t i = 0; i < long_ones && m.count > 0; i++) {
         draw_long(d, &m, any_family(d, &m));
+    }
+    if (m.heals && waits_for_a_start(d)) { /* Healing starts nodes, and so lets it strike. */
+        add_heal(d, d->duration_ns - 2);
     }
     if (m.heals) {
         add_heal(d, d->duration_ns - 1);

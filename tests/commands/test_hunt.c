@@ -23,7 +23,9 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
     shell("cd $D && echo '<body><!--fallacy:data--></body>' >page.html && echo ' echo ' >kinds.txt "
           "&& echo module >simulator.wasm.zlib");
     write_system(RAFT);
-    cr_expect_eq(fallacy("hunt $D/s.json " BUG QUICK "--findings 1 --budget 1000000 --json"), 1);
+    cr_expect_eq(fallacy("hunt $D/s.json " BUG QUICK "--findings 1 --budget 1000000 --json "
+                         "--set 'checks=[\"commit_durable_quorum\"]'"),
+                 1);
     EXPECT_SAYS("\"cpu_s\"");
     EXPECT_SAYS("\"test\"");
     shell("test -s $D/out/*.html && test -s $D/out/*.txt && test -s $D/out/shrunk/*.json");
@@ -43,10 +45,12 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
 
 Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
 {
-    write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R09_truncate_always\"]}]}");
-    EXPECT_EXIT(1, "hunt $D/s.json --seeds 5..5 --jobs 1 --budget 1000000 --out $D/out",
+    EXPECT_EXIT(0,
+                "shrink tests/raft/only_the_bug_tests_the_check.json --test --budget 1000000 "
+                "--out $D/t.json",
                 "acked_durable");
-    EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
+    EXPECT_EXIT(0, "sweep $D/t.json --seeds 1..10 " NO_BUG, "never tested");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
 }
 
 Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
