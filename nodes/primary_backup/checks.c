@@ -18,7 +18,7 @@ static bool promises_commits(const struct pb *p)
 static bool view_log(const void *state, uint32_t log, struct sim_log_view *view)
 {
     const struct pb *p = state;
-    const bool promises = promises_commits(p);
+    const bool promises = p->store.started && promises_commits(p);
     const bool follows =
         promises && p->known_primary != SIM_NOBODY && pb_entry(p, p->last_index)->epoch == p->epoch;
     *view = (struct sim_log_view){.epoch = p->epoch,

@@ -86,9 +86,10 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/snapshot_contradicts_log.json");
 }
 
-Test(hunt, chain_passes_its_own_finding)
+Test(hunt, stores_pass_their_own_findings)
 {
     EXPECT_EXIT(0, "run tests/stores/chain_node_not_started.json");
+    EXPECT_EXIT(0, "run tests/stores/backup_not_started.json");
 }
 
 Test(hunt, kafka_passes_its_own_findings)
