@@ -143,32 +143,33 @@ def test_terminate_is_no_crash():
     assert verdicts["crash_free"] == verdicts["starts_again"] == "holds", verdicts
 
 
-def test_the_sync_of_a_new_file_commits_earlier_renames():
-    """ZooKeeper relies on this for its two epoch files."""
-    Path("epochs.py").write_text(
-        "import os, socket, time\nprint('files:', *sorted(os.listdir()), flush=True)\n"
-        "for name in 'ab':\n    os.fsync(os.open(name + '.tmp', os.O_CREAT | os.O_WRONLY))\n"
-        "    os.rename(name + '.tmp', name)\n"
-        "listener = socket.create_server(('', 1))\ntime.sleep(100)\n")
-    file = scenario({"command": "/usr/bin/python3 -S {product}/epochs.py"}, faults=POWER_CUT)
-    for survive_any, files in (("false", "files: a b.tmp"), ("true", "files: a.tmp b.tmp")):
+def files_after_a_power_cut(code):
+    """Runs Python code as a server. Returns its files on an ordered disk, and with survive_any."""
+    Path("files.py").write_text(
+        "import os, socket, time\nprint(*sorted(os.listdir()), flush=True)\n"
+        f"{code}\nlistener = socket.create_server(('', 1))\ntime.sleep(100)\n")
+    file = scenario({"command": "/usr/bin/python3 -S {product}/files.py"}, faults=POWER_CUT)
+    files = []
+    for survive_any in ("false", "true"):
         run(file, "--out", "r.db", "--level", "trace",
             "--set", f'nodes[0].host={{"disk": {{"survive_any": {survive_any}}}}}')
-        assert log_lines("r.db")[-1] == files, log_lines("r.db")
+        files.append(log_lines("r.db")[-1])
+    return files
+
+
+def test_the_sync_of_a_new_file_commits_earlier_renames():
+    """ZooKeeper relies on this for its two epoch files."""
+    files = files_after_a_power_cut(
+        "for name in 'ab':\n    os.fsync(os.open(name + '.tmp', os.O_CREAT | os.O_WRONLY))\n"
+        "    os.rename(name + '.tmp', name)")
+    assert files == ["a b.tmp", "a.tmp b.tmp"], files
 
 
 def test_the_sync_of_a_new_file_commits_earlier_new_files():
     """Redis relies on this when its manifest names a new log file."""
-    Path("manifest.py").write_text(
-        "import os, socket, time\nprint('files:', *sorted(os.listdir()), flush=True)\n"
-        "os.open('log', os.O_CREAT | os.O_WRONLY)\n"
-        "os.fsync(os.open('manifest', os.O_CREAT | os.O_WRONLY))\n"
-        "listener = socket.create_server(('', 1))\ntime.sleep(100)\n")
-    file = scenario({"command": "/usr/bin/python3 -S {product}/manifest.py"}, faults=POWER_CUT)
-    for survive_any, files in (("false", "files: log manifest"), ("true", "files: manifest")):
-        run(file, "--out", "r.db", "--level", "trace",
-            "--set", f'nodes[0].host={{"disk": {{"survive_any": {survive_any}}}}}')
-        assert log_lines("r.db")[-1] == files, log_lines("r.db")
+    files = files_after_a_power_cut(
+        "os.open('log', os.O_CREAT | os.O_WRONLY)\nos.fsync(os.open('manifest', os.O_CREAT | os.O_WRONLY))")
+    assert files == ["log manifest", "manifest"], files
 
 
 def test_redis_serves_an_unsynced_write_after_a_kill():
