@@ -28,7 +28,7 @@ struct sample {
     uint64_t failing_seed;
     uint64_t events;                       /* Of the last run. */
     bool varies;                           /* Not all runs had the same number of events. */
-    uint64_t tested;                       /* Runs that tested the check, */
+    uint64_t tested;                       /* Runs in which the check held at least once, */
     uint64_t served;                       /* that served an operation, */
     uint64_t faults[SIM_FAULT_KIND_COUNT]; /* and that had each kind of fault. */
 };
@@ -55,7 +55,7 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     for (const struct sim_plan_check *p = plan->checks; p < plan->checks + plan->check_count; p++) {
         const struct sim_check_state *state = sim_world_check(world, p->group, p->check);
         if (sim_check_is_called(plan, p, c->lasting->check)) {
-            tested |= state->exercised > 0 && !state->unprovoked;
+            tested |= state->exercised > state->violated;
             hit |= state->violated &&
                    (!crash || outcome_same_crash(state->detail + state->reason_at, crash));
         }
@@ -361,15 +361,38 @@ static uint64_t seeds_needed(const struct sample *sample)
     return seeds < SEEDS_MIN ? SEEDS_MIN : seeds;
 }
 
-/* Demand a quarter of the share of the runs in which something happened, if it is common. */
-static void demand(cJSON *test, const char *name, const char *key, uint64_t count,
-                   const struct sample *sample)
+static void demand(cJSON *test, const char *name, const char *key, const char *share)
 {
-    char share[32] = "";
-    if (sample->runs > 0 && count * 4 >= sample->runs) {
-        SIM_APPEND(share, ">= %" PRIu64 "%%", count * 25 / sample->runs);
-        tree_set(tree_object(tree_object(test, "expect_over_seeds"), name), key,
-                 cJSON_CreateString(share));
+    tree_set(tree_object(tree_object(test, "expect_over_seeds"), name), key,
+             cJSON_CreateString(share));
+}
+
+/* The test is vacuous unless what happened with the bug still happens. A common fault must keep a
+ * quarter of its share. But a fix may change much of what the system does, so the test demands only
+ * what it did in nearly all runs, and only of one seed. */
+static void demand_situation(cJSON *test, const char *check, const struct sample *sample)
+{
+    const uint64_t nearly_all = sample->runs - sample->runs / 4;
+    if (sample->runs == 0) {
+        return;
+    }
+    if (sample->tested >= nearly_all && strstr(check, "lease_safety")) {
+        /* Only reads that bypass the log test it, and a fix may send them through the log. */
+        demand(test, "read_latency_mean", "> 0s", "> 0%");
+    } else if (sample->tested >= nearly_all && !tree_get(test, "expect")) {
+        demand(test, check, "holds", "> 0%");
+    }
+    if (sample->served >= nearly_all) {
+        demand(test, "operations_ok", ">= 1", "> 0%");
+    }
+    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
+        char name[64] = "";
+        char share[32] = "";
+        if (sample->faults[kind] * 4 >= sample->runs) {
+            SIM_APPEND(name, "faults_%s", sim_fault_kind_name(kind));
+            SIM_APPEND(share, ">= %" PRIu64 "%%", sample->faults[kind] * 25 / sample->runs);
+            demand(test, name, ">= 1", share);
+        }
     }
 }
 
@@ -395,18 +418,7 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
                            : "After other changes, the test may miss the bug.");
     tree_set(test, "why", cJSON_CreateString(text));
     tree_set(test, "seeds", cJSON_CreateNumber((double)l->seeds));
-    /* Only reads that bypass the log test lease_safety, and a fix may send them through the log. */
-    if (strstr(l->check, "lease_safety")) {
-        demand(test, "read_latency_mean", "> 0s", sample->tested, sample);
-    } else if (!tree_get(test, "expect")) {
-        demand(test, l->check, "holds", sample->tested, sample);
-    }
-    demand(test, "operations_ok", ">= 1", sample->served, sample);
-    for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
-        text[0] = '\0';
-        SIM_APPEND(text, "faults_%s", sim_fault_kind_name(kind));
-        demand(test, text, ">= 1", sample->faults[kind], sample);
-    }
+    demand_situation(test, l->check, sample);
 }
 
 void lasting_make(struct lasting *lasting, const cJSON *starts)

@@ -134,8 +134,7 @@ static void violate(struct sim_checks *checks, uint32_t check, uint32_t node, ui
     struct sim_check_state *state = &checks->states[check];
     /* A node that got no memory may have stopped in the middle of an event, and is not to blame. */
     if (sim_check_watched(checks, check) && !checks->world->out_of_memory) {
-        state->unprovoked = state->exercised == 0;
-        state->exercised += state->unprovoked;
+        state->exercised += state->exercised == 0;
         vsnprintf(state->detail, sizeof state->detail, format, arguments);
         latch(checks, check, node, at_ns, event);
     }

@@ -35,7 +35,6 @@ struct sim_check_state {
     uint32_t verdict; /* enum sim_verdict; meaningful once the run has ended. */
     bool violated;
     bool judged;                 /* The verdict was set by sim_check_judge(). */
-    bool unprovoked;             /* It was violated before it had a chance to break. */
     uint64_t exercised;          /* How often it could have broken. */
     const char *not_judged;      /* Why some chances to break did not count; NULL: all counted. */
     uint64_t at_ns;              /* Of the first violation, */

@@ -53,6 +53,16 @@ Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
     EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
 }
 
+Test(hunt, saves_a_test_that_passes_if_the_fix_makes_its_check_rare)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R02_change_before_own_commit\"]}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 7000009..7000009 --budget 4000000",
+                "config_safety");
+    EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
+    EXPECT_EXIT(1, "sweep $D/out --set 'faults=[]'", "vacuous ", "UNMET: faults_command");
+}
+
 Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
