@@ -35,13 +35,6 @@ static cJSON *add_fault(struct draw *d, uint64_t at_ns, cJSON *action)
     return fault;
 }
 
-static void add_heal(struct draw *d, uint64_t at_ns)
-{
-    cJSON *heal = cJSON_CreateObject();
-    (void)cJSON_AddTrueToObject(heal, "heal");
-    (void)add_fault(d, at_ns, heal);
-}
-
 static uint64_t whole_ms(uint64_t time_ns)
 {
     return time_ns / SIM_MS * SIM_MS;
@@ -75,9 +68,10 @@ static void collect(const struct draw *d, struct menu *m, uint32_t groups)
     }
 }
 
-/* All faults end, unless a group does without that and no other needs it. */
+/* Unless the scenario says, all faults end if a group needs that, or if none does without it. */
 static bool heals(const struct draw *d)
 {
+    const char *stated = tree_text(d->system->tree, "healed");
     bool needed = false;
     bool waived = false;
     for (uint32_t g = 0; g < d->plan->group_count; g++) {
@@ -85,7 +79,7 @@ static bool heals(const struct draw *d)
         needed |= cJSON_IsTrue(value);
         waived |= cJSON_IsFalse(value);
     }
-    return needed || !waived;
+    return stated ? strcmp(stated, "all") == 0 : needed || !waived;
 }
 
 static const struct family *any_family(struct draw *d, const struct menu *m)
@@ -327,24 +321,13 @@ static bool draw_outages(struct draw *d)
         }
     }
     if (any) {
-        add_heal(d, d->warm_up_ns); /* It ends the faults of "setup". */
+        /* This ends the faults of "setup". */
+        (void)cJSON_AddTrueToObject(add_fault(d, d->warm_up_ns, cJSON_CreateObject()), "heal");
         const uint64_t settled_ns = begin_ns + 2 * d->timeout_ns + d->settle_ns;
         d->duration_ns = d->duration_ns > settled_ns ? d->duration_ns : settled_ns;
         d->settle_ns = 0;
     }
     return any;
-}
-
-static bool waits_for_a_start(const struct draw *d)
-{
-    const cJSON *fault;
-    bool waits = false;
-    cJSON_ArrayForEach(fault, tree_get(d->tree, "faults"))
-    {
-        const char *call = tree_text(fault, tree_get(fault, "after") ? "after" : "before");
-        waits |= call && strcmp(call, sim_call_names[SIM_CALL_START]) == 0;
-    }
-    return waits;
 }
 
 static void draw_random(struct draw *d)
@@ -372,11 +355,8 @@ static void draw_random(struct draw *d)
     for (uint64_t i = 0; i < long_ones && m.count > 0; i++) {
         draw_long(d, &m, any_family(d, &m));
     }
-    if (m.heals && waits_for_a_start(d)) { /* Healing starts nodes, and so lets it strike. */
-        add_heal(d, d->duration_ns - 2);
-    }
     if (m.heals) {
-        add_heal(d, d->duration_ns - 1);
+        tree_set(d->tree, "healed", cJSON_CreateString("all"));
     }
 }
 
@@ -398,7 +378,8 @@ void draw_faults(struct draw *d)
         }
     }
     const bool open = !tree_get(stated, "duration") && !tree_get(stated, "settle") &&
-                      !tree_get(stated, "faults") && !tree_get(stated, "swarm");
+                      !tree_get(stated, "faults") && !tree_get(stated, "swarm") &&
+                      !tree_get(stated, "healed");
     if (!(open && draw_percent(d, 20) && draw_outages(d))) {
         draw_random(d);
     }

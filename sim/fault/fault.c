@@ -480,6 +480,9 @@ void sim_faults_settle(struct sim_world *world)
     struct sim_set fresh = schedule->healed;
     schedule->settled = true;
     world->awaited_calls = 0;
+    if (world->plan->ends_all_faults) {
+        heal(world);
+    }
     for (uint32_t group = 0; group < world->plan->group_count; group++) {
         choose_quorum(world, group, healed);
     }

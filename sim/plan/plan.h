@@ -368,6 +368,7 @@ struct sim_plan {
     uint64_t settle_ns;   /* Then at most this long for progress, on a healed quorum; 0: none. */
     uint64_t seed;        /* The default one. */
     bool shuffle_ties;
+    bool ends_all_faults;          /* Before progress is demanded; else only those of a quorum. */
     uint64_t max_events;           /* Then a run is cut short; 0: no limit. */
     size_t memory_bytes;           /* Capacity of the arena. */
     struct sim_plan_check *checks; /* In the order of groups, then of checks. */

@@ -4,13 +4,15 @@
  *     "FALPLAN" version | sizes and times | zones | groups | nodes | workloads | script | links |
  *     administrators | faults | swarm | fates | texts | ties | spreads
  *
- * Format 14 adds the ties of faults, and 15 the spreads of their times. A plan is written in the
- * oldest of these formats that can hold it. A distribution has only the parts it uses. */
+ * Format 14 adds the ties of faults, and 15 the spreads of their times. Format 16 is 15 for a plan
+ * with ends_all_faults. A plan is written in the oldest of these formats that can hold it. A
+ * distribution has only the parts it uses. */
 #include "sim/plan/plan_io_internal.h"
 
 #define MAGIC UINT64_C(0x0d4e414c504c4146) /* "FALPLAN", version 13 */
 #define MAGIC_14 UINT64_C(0x0e4e414c504c4146)
 #define MAGIC_15 UINT64_C(0x0f4e414c504c4146)
+#define MAGIC_16 UINT64_C(0x104e414c504c4146)
 #define MAGIC_4 UINT64_C(0x044e414c504c4146)
 
 void sim_io_dist(struct sim_codec *c, struct sim_dist *dist)
@@ -375,6 +377,9 @@ static void io_ties(struct sim_codec *c, struct sim_plan *plan)
 static uint64_t magic_of(const struct sim_plan *plan)
 {
     uint64_t magic = MAGIC;
+    if (plan->ends_all_faults) {
+        return MAGIC_16;
+    }
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         if (plan->faults[i].spread_ns > 0) {
             return MAGIC_15;
@@ -392,9 +397,10 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
         sim_io_read_format_4(c, plan);
         return;
     }
-    if (magic != MAGIC && magic != MAGIC_14 && magic != MAGIC_15) {
+    if (magic != MAGIC && magic != MAGIC_14 && magic != MAGIC_15 && magic != MAGIC_16) {
         sim_codec_fail(c, SIM_EINVAL);
     }
+    plan->ends_all_faults = magic == MAGIC_16;
     sim_io_sizes(c, plan);
     sim_io_zones(c, plan);
     io_members(c, plan);
@@ -403,7 +409,7 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
     if (magic != MAGIC) {
         io_ties(c, plan);
     }
-    for (uint32_t i = 0; magic == MAGIC_15 && i < plan->fault_count && c->status == SIM_OK; i++) {
+    for (uint32_t i = 0; magic >= MAGIC_15 && i < plan->fault_count && c->status == SIM_OK; i++) {
         sim_codec_u64(c, &plan->faults[i].spread_ns);
     }
     if (c->status == SIM_OK && magic != magic_of(plan)) {

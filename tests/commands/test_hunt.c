@@ -30,7 +30,9 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
     EXPECT_SAYS("\"test\"");
     shell("test -s $D/out/*.html && test -s $D/out/*.txt && test -s $D/out/shrunk/*.json");
     EXPECT_EXIT(1, "sweep $D/out --set seed=500 --junit $D/r.xml", "failed ", "0 of 1 test passed");
-    shell("grep -q '<failure' $D/r.xml");
+    shell("grep -q \"failures=.$(grep -c '<failure' $D/r.xml).\" $D/r.xml && grep -q '<failure' "
+          "$D/r.xml");
+    shell("grep -q \"tests=.$(grep -c '<testcase' $D/r.xml).\" $D/r.xml");
     EXPECT_EXIT(1, "sweep $D/out --jobs 1", ", 1 seed in "); /* Its first seed fails. */
     EXPECT_EXIT(0, "sweep $D/out $D/out/*.json " NO_BUG "--junit $D/r.xml", "2 of 2 tests passed");
     shell("test $(grep -c '<testsuite ' $D/r.xml) = 2 && ! grep -q '<failure' $D/r.xml");
@@ -96,8 +98,28 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/snapshot_contradicts_log.json");
 }
 
+Test(hunt, ends_all_faults_before_it_demands_progress)
+{
+    EXPECT_EXIT(0, "run tests/raft/fault_at_the_healing.json --out $D/r.db", "partition ends",
+                "Fault 4 (kill after start) never struck");
+    EXPECT_EXIT(0, "replay $D/r.db", "identical");
+    EXPECT_EXIT(1, "run tests/raft/fault_at_the_healing.json --set healed=majority", "stuck");
+}
+
+Test(hunt, keeps_the_final_healing_in_a_shrunk_finding)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R17_snapshot_off_by_one\"], \"config\": "
+        "{\"pre_vote\": false}}], "
+        "\"checks\": [\"liveness\"]}");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--findings 1 --budget 1000000");
+    shell("grep -q '\"healed\": *\"all\"' $D/out/shrunk/*.json");
+    EXPECT_EXIT(1, "run $D/out/shrunk/*.json " NO_BUG, "expected stuck");
+}
+
 Test(hunt, stores_pass_their_own_findings)
 {
+    EXPECT_EXIT(0, "run tests/stores/service_without_its_majority.json", "unavailable");
     EXPECT_EXIT(0, "run tests/stores/chain_node_not_started.json");
     EXPECT_EXIT(0, "run tests/stores/backup_not_started.json");
 }
@@ -296,6 +318,8 @@ Test(hunt, reports_bad_input)
     EXPECT_EXIT(2, "hunt $D/s.json", "s.json:1:", "did you mean");
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"start\": \"absent\"}]}");
     EXPECT_EXIT(2, "hunt $D/s.json " QUICK, "without any fault, the system answers no operation");
+    write_system("{\"plugins\": [\"s.so\"], \"nodes\": [{\"kind\": \"store\"}]}");
+    EXPECT_EXIT(2, "hunt $D/s.json", "add --trust", "unknown without the scenario's plug-ins");
     write_system(RAFT);
     EXPECT_EXIT(2, "hunt $D/s.json --for 10", "--for");
     EXPECT_EXIT(2, "hunt $D/s.json --out $D/s.json", "cannot be written");

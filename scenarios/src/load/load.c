@@ -74,6 +74,7 @@ static void load_seed(struct load *l, const struct json_at *at)
 
 static void load_sizes(struct load *l, const struct json_at *root)
 {
+    static const char *const parts[] = {"majority", "all", NULL};
     static const char *const ties[] = {"sequence", "shuffled", NULL};
     struct json_at at;
     if (load_required(l, root, "duration", &at) &&
@@ -89,6 +90,11 @@ static void load_sizes(struct load *l, const struct json_at *root)
     uint32_t order = 0;
     if (at.json && load_choice(l, &at, "order of ties", ties, &order)) {
         l->plan->shuffle_ties = order == 1;
+    }
+    at = json_member(root, "healed");
+    uint32_t part = 0;
+    if (at.json && load_choice(l, &at, "part to heal", parts, &part)) {
+        l->plan->ends_all_faults = part == 1;
     }
     at = json_member(root, "max_events");
     if (at.json) {

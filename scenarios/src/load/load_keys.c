@@ -66,6 +66,10 @@ static const struct sim_knob scenario_keys[] = {
     KEY("settle", "duration",
         "The time allowed for progress, and then for convergence, after faults are healed at the "
         "end. Default: 10s if liveness or convergence is checked, else 0s."),
+    CHOICE("healed",
+           "Whose faults end before progress is demanded: those of a random majority of each "
+           "group, or all.",
+           "majority", "all"),
     CHOICE("ties",
            "The order of simultaneous events: as they were scheduled, or shuffled by the seed.",
            "sequence", "shuffled"),

@@ -394,6 +394,11 @@ static bool load_kind(struct load *l, const struct json_at *group,
     if (*kind) {
         return true;
     }
+    if (!scenario_trusted && json_member(group->parent->parent, "plugins").json) {
+        load_error(l, &at, "the node kind \"%.60s\" is unknown without the scenario's plug-ins",
+                   name);
+        return false;
+    }
     struct suggestion suggestion = {.word = name};
     size_t count;
     const struct sim_node_kind *const *kinds = node_registry_kinds(&count);

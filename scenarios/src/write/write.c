@@ -291,6 +291,9 @@ static void write_sizes(const struct sim_plan *plan, cJSON *root)
     if (plan->settle_ns != (sim_plan_settles(plan) ? SETTLE_NS : 0)) {
         write_quantity(root, "settle", UNITS_DURATION, plan->settle_ns);
     }
+    if (plan->ends_all_faults && plan->settle_ns > 0) {
+        write_text(root, "healed", "all");
+    }
     if (plan->shuffle_ties) {
         write_text(root, "ties", "shuffled");
     }
