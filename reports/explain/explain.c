@@ -259,12 +259,20 @@ static void keep_cone(struct explain *e, size_t origin)
     records[e->count - 1].kept = true;
 }
 
-/* Faults have no cause. They are kept if they concern a node of the cone. A partition's record
- * stands on its target's line; one towards a peer concerns both. */
+/* Faults have no cause. They are kept if they concern a node of the cone, even after its last
+ * message there, because its silence is a cause too. A partition's record stands on its target's
+ * line; one towards a peer concerns both. */
 static void keep_faults(struct explain *e, size_t origin)
 {
+    struct sim_node_set cone = {0};
     for (size_t i = 0; i <= origin; i++) {
         const struct sim_record *r = &e->records[i].record;
+        if (r->node < e->plan->node_count && e->plan->nodes[r->node].kind) {
+            if (e->records[i].kept) {
+                sim_node_set_add(&cone, r->node);
+            }
+            e->records[i].kept |= r->kind == SIM_REC_FAULT && sim_node_set_has(&cone, r->node);
+        }
         if (r->kind == SIM_REC_FAULT && r->peer < e->plan->node_count &&
             e->last[r->peer] != EXPLAIN_NONE) {
             e->records[i].kept = true;
