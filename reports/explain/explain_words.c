@@ -1,6 +1,7 @@
 /* A sentence for each milestone, with the names of its node kind. */
 #include "reports/explain/explain_internal.h"
 #include "reports/story/story.h"
+#include "scenarios/src/write/write.h"
 
 #include <inttypes.h>
 
@@ -193,6 +194,22 @@ static bool have_same_facts(const struct explain *e, size_t a, size_t b)
 }
 
 /* A fault that concerns several nodes is one line, and so are equal events of several nodes. */
+/* A setting that is a duration gets its unit. */
+static void tell_event(const struct explain *e, const struct sim_record *r,
+                       struct event_parts parts, struct explain_line *line)
+{
+    const struct sim_node_kind *kind = kind_of(e, r->node);
+    char value[100] = "";
+    if (r->kind == SIM_REC_SETTING && kind && r->detail < kind->setting_count &&
+        (kind->settings[r->detail].type == SIM_SETTING_DURATION ||
+         kind->settings[r->detail].type == SIM_SETTING_DURATION_RANGE)) {
+        const struct sim_value set = {.low = (int64_t)r->a, .high = (int64_t)r->b};
+        scenario_write_setting(e->plan, &kind->settings[r->detail], set, value, sizeof value);
+        parts.value = value;
+    }
+    event_append(line->words, sizeof line->words, e->plan, r, parts);
+}
+
 bool explain_join(const struct explain *e, size_t before, size_t at, struct explain_line *line)
 {
     const struct sim_record *a = &e->records[before].record;
@@ -213,7 +230,7 @@ bool explain_join(const struct explain *e, size_t before, size_t at, struct expl
     if (b->kind == SIM_REC_FACT) {
         tell_facts(e, at, parts, line);
     } else {
-        event_append(line->words, sizeof line->words, e->plan, b, parts);
+        tell_event(e, b, parts, line);
     }
     return true;
 }
@@ -282,6 +299,6 @@ void explain_tell(const struct explain *e, size_t at, struct explain_line *line)
     } else if (r->kind == SIM_REC_TELL) {
         tell_tell(e, at, line);
     } else {
-        event_append(line->words, sizeof line->words, e->plan, r, (struct event_parts){0});
+        tell_event(e, r, (struct event_parts){0}, line);
     }
 }

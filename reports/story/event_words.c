@@ -52,6 +52,7 @@ const struct event_form event_forms[] = {
     {SIM_REC_FAULT, EVENT_B, 1, NULL, "{what} fault begins: {node}"},
     {SIM_REC_FAULT, .text = "{what} fault ends: {node}"},
     {SIM_REC_CLOCK, .text = "{node}: the clock's offset becomes {value}"},
+    {SIM_REC_SETTING, EVENT_VALUE, true, NULL, "{node}: setting {what} becomes {value}"},
     {SIM_REC_SETTING, .text = "{node}: setting {what} becomes {a}"},
     {SIM_REC_VIOLATION, EVENT_NODE, -1, NULL, "{what} is violated"},
     {SIM_REC_VIOLATION, .text = "{what} is violated, detected on {node}"},

@@ -254,6 +254,12 @@ Test(hunt, takes_an_empty_list_of_checks)
                 " linearizable ");
 }
 
+Test(hunt, explains_the_fault_that_silenced_a_leader)
+{
+    EXPECT_EXIT(0, "explain tests/raft/silenced_leader.json", "partition begins: n2",
+                "election_timeout becomes 70ms..80ms");
+}
+
 Test(hunt, shrinks_a_finding_within_its_settings)
 {
     write_system(RAFT);
