@@ -47,6 +47,10 @@ Test(plan, begins_with_its_name_and_version)
     load_full(&s);
     size_t size;
     uint8_t *bytes = plan_bytes(&s.plan, &size);
+    cr_expect_eq(memcmp(bytes, "FALPLAN\20", 8), 0, "it ends all faults");
+    free(bytes);
+    s.plan.ends_all_faults = false;
+    bytes = plan_bytes(&s.plan, &size);
     cr_expect_eq(memcmp(bytes, "FALPLAN\16", 8), 0, "it has tied faults");
     cr_expect_eq(sim_get64(bytes + 8), 20 * SIM_S, "then the duration");
     bytes[7] = 2;
