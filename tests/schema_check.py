@@ -30,6 +30,7 @@ ONLY_THE_PROGRAM_KNOWS = re.compile(
     r"|is known only while the scenario runs"
     r"|is not among \"checks\""
     r"|(\.key|\.txn\[\d\]\.\w+): expected a number from 1 to"
+    r"|nodes\[\d\]\.start: expected a number from 0 to \d+, found \d+$"  # Up to the group's count.
     r"|expected the name of one group"
     r"|at_least: expected a whole number"
     r"|a cpu's speed is above"
