@@ -314,12 +314,20 @@ static void add_missing(const struct sweep_report *report, cJSON *failures)
     }
 }
 
+/* The number of demands on all seeds together that can be judged. A test that stops at a failure
+ * has too few seeds for them. */
+static uint32_t over_seeds_judged(const struct sweep_report *report)
+{
+    const bool ended_early = report->request->until_failure && report->result->finding_count > 0;
+    return ended_early ? 0 : report->request->scenario->over_seeds_count;
+}
+
 /* More failures without a seed: unmet demands on all seeds together. */
 static void add_over_seeds(cJSON *object, const struct sweep_report *report, cJSON *failures)
 {
     const struct scenario *scenario = report->request->scenario;
     cJSON *array = cJSON_AddArrayToObject(object, "over_seeds");
-    for (uint32_t i = 0; i < scenario->over_seeds_count; i++) {
+    for (uint32_t i = 0; i < over_seeds_judged(report); i++) {
         const struct tally_verdict v = tally_judge(report->result->over_seeds, i);
         (void)cJSON_AddItemToArray(array, tally_json(scenario->over_seeds[i].words, &v));
         if (!v.met) {
@@ -485,9 +493,7 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
 {
     const struct sweep_result *result = report->result;
     const bool stopped = result->interrupted;
-    /* A test that stops at a failure has too few seeds to judge their shares. */
-    const bool ended_early = report->request->until_failure && result->finding_count > 0;
-    const uint32_t over_seeds = ended_early ? 0 : report->request->scenario->over_seeds_count;
+    const uint32_t over_seeds = over_seeds_judged(report);
     size_t failures = 0, missing = 0, sometimes = 0;
     for (uint32_t i = 0; i < over_seeds; i++) {
         missing += !tally_judge(result->over_seeds, i).met;

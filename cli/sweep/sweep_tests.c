@@ -1,10 +1,12 @@
 #include "cli/sweep/sweep_tests.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cli/sweep/shard.h"
 #include "cli/sweep/sweep_report.h"
@@ -15,6 +17,8 @@
 #include "scenarios/src/run/runner.h"
 #include "sim/base/text.h"
 
+#define DEPTH_MAX 16
+
 struct suite {
     const struct sweep_tests *tests;
     cJSON *files;   /* Their names. */
@@ -24,27 +28,51 @@ struct suite {
     uint64_t failed;
 };
 
-static int is_test(const struct dirent *entry)
+/* A hunt keeps scenarios that are no tests in these two folders. */
+static int is_wanted(const struct dirent *entry)
 {
-    return entry->d_name[0] != '.' && options_is_scenario(entry->d_name);
+    return entry->d_name[0] != '.' && strcmp(entry->d_name, "shrunk") != 0 &&
+           strcmp(entry->d_name, "cut_short") != 0;
 }
 
-static bool add_files(cJSON *files, const char *path)
+static bool is_folder(const char *path)
+{
+    struct stat found;
+    return stat(path, &found) == 0 && S_ISDIR(found.st_mode);
+}
+
+/* Add the .json files of a folder and of its subfolders. */
+static bool add_folder(cJSON *files, const char *path, int depth)
 {
     struct dirent **entries = NULL;
-    const int count = scandir(path, &entries, is_test, alphasort);
-    if (count < 0) {
-        return cJSON_AddItemToArray(files, cJSON_CreateString(path)) || errors_no_memory();
+    if (depth > DEPTH_MAX) {
+        return errors_add("%s is nested too deeply; does a link form a loop?", path);
     }
+    const int count = scandir(path, &entries, is_wanted, alphasort);
+    bool good = count >= 0 || errors_add("%s cannot be read: %s", path, strerror(errno));
     for (int i = 0; i < count; i++) {
         char file[PATH_MAX] = "";
         SIM_APPEND(file, "%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/",
                    entries[i]->d_name);
-        (void)cJSON_AddItemToArray(files, cJSON_CreateString(file));
+        if (is_folder(file)) {
+            good = good && add_folder(files, file, depth + 1);
+        } else if (options_is_scenario(entries[i]->d_name)) {
+            (void)cJSON_AddItemToArray(files, cJSON_CreateString(file));
+        }
         free(entries[i]);
     }
     free((void *)entries);
-    return count > 0 || errors_add("the folder %s has no .json file", path);
+    return good;
+}
+
+static bool add_files(cJSON *files, const char *path)
+{
+    const int before = cJSON_GetArraySize(files);
+    if (!is_folder(path)) {
+        return cJSON_AddItemToArray(files, cJSON_CreateString(path)) || errors_no_memory();
+    }
+    return add_folder(files, path, 0) && (cJSON_GetArraySize(files) > before ||
+                                          errors_add("the folder %s has no .json file", path));
 }
 
 static bool load_test(struct scenario *scenario, const char *file, const struct option_list *sets)
@@ -133,7 +161,7 @@ static bool conclude(struct suite *suite)
         return true;
     }
     cJSON *object = cJSON_CreateObject();
-    (void)cJSON_AddBoolToObject(object, "met", suite->failed == 0);
+    (void)cJSON_AddBoolToObject(object, "met", suite->failed == 0 && !interrupted());
     (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
     (void)cJSON_AddItemReferenceToObject(object, "tests", suite->results);
     return result_json_print(object);
