@@ -52,8 +52,8 @@ const struct command commands[] = {
         {"survives", "FAMILY,...", "also draw these fault families, such as crash,kill"},
         {"out", "FOLDER", "where to save the findings (default: findings)"},
         {"findings", "N", "stop at so many findings (default: 64)"},
-        {"budget", "N", "events to spend on the test of each finding (default: 40 million); 0 saves "
-            "only the failing run"},
+        {"budget", "N", "events to spend on the test of each finding (default: 40 million); a run "
+            "of programs counts as 500,000; 0 saves only the failing run"},
         {"seeds", "A..B", "the first and the last seed (default: from 1 on)"},
         {"shard", "I/N", "search only part I of N of the seeds, as in sweep"},
         JOBS, SET, CODE, JSON),
@@ -116,7 +116,7 @@ const struct command commands[] = {
             "of programs and servers always stay"},
         {"check", "NAME", "the check that must still fail (default: the first that is violated)"},
         {"budget", "N", "limit on the events of all attempts together (default: 150 million; "
-            "50,000 if programs are nodes; 1 million with real servers)"},
+            "50,000 if programs are nodes; 1 million with real servers; with --test, as in hunt)"},
         CODE, JSON),
      LINES("Random faults and operations become explicit lists. Then every fault, operation, "
             "client, node and setting that the failure does not need is removed, and the run is "

@@ -26,6 +26,7 @@ cli_sources = files(
   'explain.c',
   'export.c',
   'help.c',
+  'hunt/declaration.c',
   'hunt/draw.c',
   'hunt/draw_faults.c',
   'hunt/draw_values.c',

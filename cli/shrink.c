@@ -64,6 +64,7 @@ struct shrink_request {
     const char *out;
     const char *check;
     uint64_t budget;
+    bool budget_given;
     bool json;
     bool test;
     bool keep_settings;
@@ -78,7 +79,7 @@ static bool read_request(struct shrink_request *request, int argc, char **argv)
         {"set", OPTION_LIST, &request->sets, NULL},
         {"out", OPTION_FILE, &request->out, NULL},
         {"check", OPTION_TEXT, &request->check, NULL},
-        {"budget", OPTION_U64, &request->budget, NULL},
+        {"budget", OPTION_U64, &request->budget, &request->budget_given},
         {"test", OPTION_FLAG, &request->test, NULL},
         {"keep-settings", OPTION_FLAG, &request->keep_settings, NULL},
         {"json", OPTION_FLAG, &request->json, NULL},
@@ -238,8 +239,7 @@ static int write_test(const struct shrink_request *request, const struct shrink 
                               .check = s->target.check.text,
                               .detail = s->failure.detail,
                               .crash = s->target.crash[0] ? s->target.crash : NULL,
-                              .budget = request->budget == BUDGET_STEPS ? LASTING_BUDGET
-                                                                        : request->budget};
+                              .budget = request->budget_given ? request->budget : LASTING_BUDGET};
     cJSON *starts = cJSON_CreateArray();
     if (!cJSON_AddItemToArray(starts, cJSON_Duplicate(s->original->tree, true))) {
         cJSON_Delete(starts);
@@ -282,7 +282,7 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
                        .save = shrink_save,
                        .keeps_settings = request->keep_settings,
                        .budget = request->budget};
-    if (request->budget == BUDGET_STEPS && !sim_plan_takes_snapshots(&scenario->plan)) {
+    if (!request->budget_given && !sim_plan_takes_snapshots(&scenario->plan)) {
         s.budget =
             has_servers(&scenario->plan) ? BUDGET_STEPS_OF_SERVERS : BUDGET_STEPS_OF_PROCESSES;
     }

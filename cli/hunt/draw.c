@@ -1,4 +1,5 @@
 /* Draws the nodes, times, machines and clients of a seed, and puts its scenario together. */
+#include "cli/hunt/declaration.h"
 #include "cli/hunt/draw_internal.h"
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
@@ -76,6 +77,35 @@ static bool changes(const cJSON *faults, const cJSON *fixed)
     return false;
 }
 
+/* Is it a workload that the scenario states for the group? */
+static bool is_stated_for(const struct draw *d, uint32_t g, const cJSON *workload)
+{
+    const char *target = tree_text(workload, "target");
+    return target ? strcmp(target, d->plan->groups[g].name) == 0
+                  : d->plan->workloads[0].target_group == g;
+}
+
+/* Do the group's stated clients use only operations of these mixes? */
+static bool covers(const struct draw *d, uint32_t g, const cJSON *mixes)
+{
+    const cJSON *workload;
+    const cJSON *used;
+    cJSON_ArrayForEach(workload, tree_get(d->system->tree, "clients"))
+    {
+        cJSON_ArrayForEach(used, tree_get(workload, "operations"))
+        {
+            const cJSON *mix = mixes->child;
+            while (mix && !tree_get(mix, used->string)) {
+                mix = mix->next;
+            }
+            if (!mix && is_stated_for(d, g, workload)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 /* Does the variant agree with the scenario, and with the variants chosen so far? */
 static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
 {
@@ -89,8 +119,9 @@ static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
            agrees(tree_get(group, "host"), tree_get(variant, "host")) &&
            has_needed(d, g, variant) && !(tree_get(variant, "host") && states(d, "hosts")) &&
            !(tree_get(variant, "clients") && d->asked != g) &&
+           (!tree_get(variant, "operations") || covers(d, g, tree_get(variant, "operations"))) &&
            !(cJSON_IsFalse(tree_get(variant, "heals")) && d->plan->group_count > 1) &&
-           !(tree_get(variant, "unsafe") && d->system->stays_safe);
+           !(cJSON_IsTrue(tree_get(variant, "unsafe")) && d->system->stays_safe);
 }
 
 static void offer_setting(struct draw *d, uint32_t g, const char *name, const cJSON *value)
@@ -174,7 +205,7 @@ static void add_checks(struct draw *d)
     const cJSON *item;
     DRAW_EACH_PART(d)
     {
-        safe &= !tree_get(part->json, "unsafe");
+        safe &= !cJSON_IsTrue(tree_get(part->json, "unsafe"));
     }
     DRAW_EACH_PART(d)
     {
@@ -208,7 +239,7 @@ static uint64_t timeout_of(const struct draw *d, uint32_t group)
     const struct sim_plan_node *node = sim_group_node(d->plan, group);
     const char *name = tree_text(d->system->declared[group], "timeout_setting");
     const uint32_t setting = name ? sim_setting_named(node->kind, name) : SIM_NOBODY;
-    uint64_t timeout_ns = declared_time(d, group, "timeout", 500 * SIM_MS);
+    uint64_t timeout_ns = declared_time(d, group, "timeout", DECLARATION_TIMEOUT_NS);
     if (setting != SIM_NOBODY && tree_get(d->system->fixed[group], name)) {
         const bool in_ms = node->kind->settings[setting].type == SIM_SETTING_COUNT;
         timeout_ns = (uint64_t)node->settings[setting].high * (in_ms ? SIM_MS : 1);
@@ -346,6 +377,26 @@ static void draw_clients(struct draw *d, bool calm)
     }
 }
 
+/* Stated clients get the patience that a kind declares for all its clients, unless they have one.
+ */
+static void complete_clients(struct draw *d)
+{
+    static const char *const keys[] = {"timeout", "attempts"};
+    cJSON *workload;
+    cJSON_ArrayForEach(workload, tree_get(d->tree, "clients"))
+    {
+        for (uint32_t g = 0; g < d->plan->group_count; g++) {
+            const cJSON *given = cJSON_GetArrayItem(tree_get(d->system->declared[g], "clients"), 0);
+            for (size_t i = 0; i < sizeof keys / sizeof *keys && is_stated_for(d, g, workload);
+                 i++) {
+                if (tree_get(given, keys[i]) && !tree_get(workload, keys[i])) {
+                    tree_set(workload, keys[i], draw_fill(d, g, tree_get(given, keys[i])));
+                }
+            }
+        }
+    }
+}
+
 static uint32_t draw_asked(struct draw *d)
 {
     uint32_t asked = SIM_NOBODY;
@@ -379,6 +430,8 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     draw_machines(&d);
     if (d.asked != SIM_NOBODY) {
         draw_clients(&d, calm);
+    } else {
+        complete_clients(&d);
     }
     if (!calm) {
         draw_faults(&d);

@@ -252,7 +252,7 @@ static int hunt(struct hunt *h)
     if (!existed) {
         (void)rmdir(h->out); /* It stays if it has files. */
     }
-    if (h->search.tally.seeds == 0 && !interrupted()) {
+    if (h->search.tally.ended == 0 && !interrupted()) {
         const struct hunt_search *s = &h->search;
         const enum hunt_end end = s->counts[HUNT_REFUSED] ? HUNT_REFUSED : HUNT_CUT_SHORT;
         errors_in(h->file, 0, "no seed ran to its end; seed %" PRIu64 ": %s%s%s",

@@ -18,9 +18,13 @@ static double seconds(uint64_t time_ns)
     return (double)whole_ms / 1e3;
 }
 
-/* Any system may meet these. */
-static const uint32_t common_faults[] = {SIM_FAULT_CRASH,     SIM_FAULT_KILL, SIM_FAULT_PAUSE,
-                                         SIM_FAULT_PARTITION, SIM_FAULT_LINK, SIM_FAULT_DISK};
+/* Any system may meet these. Each has the name of a family for --survives. */
+static const struct {
+    uint32_t kind;
+    const char *family;
+} common_faults[] = {{SIM_FAULT_CRASH, "crash"}, {SIM_FAULT_KILL, "kill"},
+                     {SIM_FAULT_PAUSE, "pause"}, {SIM_FAULT_PARTITION, "partition"},
+                     {SIM_FAULT_LINK, "delay"},  {SIM_FAULT_DISK, "disk_slow"}};
 
 /* "faults" and "checks" map names to numbers of seeds; the keys with "never" are lists. */
 static void add_exercised(cJSON *object, const struct hunt *h)
@@ -38,9 +42,8 @@ static void add_exercised(cJSON *object, const struct hunt *h)
     }
     cJSON *never_struck = tree_array(object, "never_struck");
     for (size_t i = 0; i < sizeof common_faults / sizeof *common_faults; i++) {
-        if (tally->faults[common_faults[i]] == 0) {
-            (void)cJSON_AddItemToArray(never_struck,
-                                       cJSON_CreateString(sim_fault_kind_name(common_faults[i])));
+        if (tally->faults[common_faults[i].kind] == 0) {
+            (void)cJSON_AddItemToArray(never_struck, cJSON_CreateString(common_faults[i].family));
         }
     }
     for (uint32_t g = 0; g < plan->group_count; g++) {
@@ -145,7 +148,7 @@ void hunt_report_text(const struct hunt *h)
                  " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
                  interrupted() ? "Stopped: " : "", s->cause_count, SIM_PLURAL(s->cause_count),
                  (uint64_t)s->tally.seeds, SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns),
-                 (uint64_t)s->tally.answered);
+                 (uint64_t)s->tally.served);
     if (s->cause_count > 0) {
         const char *const words[] = {"sweep", h->out, NULL};
         (void)printf("Run the tests: %s\n", shell_line(words, NULL, 0));
@@ -195,7 +198,7 @@ bool hunt_report_json(const struct hunt *h)
     (void)cJSON_AddStringToObject(object, "scenario", h->file);
     result_json_seed(object, "first_seed", s->first_seed);
     result_json_u64(object, "seeds", s->tally.seeds);
-    result_json_u64(object, "seeds_answered", s->tally.answered);
+    result_json_u64(object, "seeds_answered", s->tally.served);
     (void)cJSON_AddNumberToObject(object, "cpu_s", seconds(s->tally.cpu_ns));
     (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
     cJSON *findings = tree_array(object, "findings");

@@ -1,5 +1,6 @@
 #include "cli/hunt/lasting.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -171,20 +172,26 @@ static bool scale(struct climb *c, cJSON *object, const char *key)
     return time_ns >= 1000;
 }
 
-/* Let the fault hit a role of the same group, in place of a name or another role. */
-static bool change_role(struct climb *c, cJSON *action)
+static const char *const roles[] = {"leader", "follower", "any"};
+
+/* Let a selector name a role of the same group, in place of a name or another role. */
+static bool set_role(const struct climb *c, cJSON *nodes, const char *role)
 {
-    static const char *const roles[] = {"leader", "follower", "any"};
     char text[2 * SIM_NAME_MAX] = "";
-    cJSON *nodes = cJSON_IsString(action) ? action : tree_pick(&c->rng, action);
     const char *old = cJSON_GetStringValue(nodes);
     const char *group = old ? strchr(old, ':') : NULL;
     if (!old || (!group && cJSON_GetArraySize(tree_get(c->best, "nodes")) > 1) ||
         strncmp(old, "zone:", 5) == 0 || strncmp(old, "region:", 7) == 0) {
         return false;
     }
-    SIM_APPEND(text, "%s%s", roles[sim_rng_u32(&c->rng) % 3], group ? group : "");
+    SIM_APPEND(text, "%s%s", role, group ? group : "");
     return strcmp(text, old) != 0 && cJSON_SetValuestring(nodes, text);
+}
+
+static bool change_role(struct climb *c, cJSON *action)
+{
+    cJSON *nodes = cJSON_IsString(action) ? action : tree_pick(&c->rng, action);
+    return cJSON_IsString(nodes) && set_role(c, nodes, roles[sim_rng_u32(&c->rng) % 3]);
 }
 
 static bool repeat(cJSON *fault)
@@ -203,7 +210,8 @@ static bool ends_in_time(const cJSON *tree, const cJSON *fault)
     const uint64_t every_ns = tree_time(fault, "every", 0);
     const cJSON *times = tree_get(fault, "times");
     const uint64_t repeats = cJSON_IsNumber(times) ? (uint64_t)times->valueint - 1 : 0;
-    return (tree_get(fault, "link") || tree_get(fault, "disk") || tree_get(fault, "leave")) &&
+    return (tree_get(fault, "link") || tree_get(fault, "disk") || tree_get(fault, "leave") ||
+            tree_get(fault, "admin")) &&
            tree_get(fault, "for") && (times || every_ns == 0) &&
            tree_time(fault, "at", 0) + repeats * every_ns + tree_time(fault, "for", 0) <
                tree_time(tree, "duration", 0);
@@ -266,12 +274,36 @@ static void thin_out(struct climb *c, const char *key, uint64_t until, uint64_t 
     }
 }
 
+/* Is it a single node's name, such as n2? */
+static bool is_name(const cJSON *nodes)
+{
+    const char *text = cJSON_GetStringValue(nodes);
+    return text && text[0] && isdigit((unsigned char)text[strlen(text) - 1]);
+}
+
+/* A fault of a named node gets the first role with which failures stay about as cheap. */
+static void prefer_roles(struct climb *c, uint64_t until, uint64_t cost_max)
+{
+    for (int i = 0; i < cJSON_GetArraySize(tree_get(c->best, "faults")); i++) {
+        for (size_t r = 0; r < sizeof roles / sizeof *roles && c->spent < until; r++) {
+            cJSON *tree = cJSON_Duplicate(c->best, true);
+            cJSON *nodes = passing_action(cJSON_GetArrayItem(tree_get(tree, "faults"), i));
+            if (is_name(nodes) && set_role(c, nodes, roles[r])) {
+                (void)try_tree(c, tree, true, cost_max);
+            } else {
+                cJSON_Delete(tree);
+            }
+        }
+    }
+}
+
 static void improve(struct climb *c, uint64_t until)
 {
     const uint64_t cost_max = c->lasting->budget / 16;
     thin_out(c, "faults", until, cost_max);
     thin_out(c, "swarm", until, cost_max);
     thin_out(c, "clients", until, cost_max);
+    prefer_roles(c, until, cost_max);
     for (uint32_t stale = 0, draws = 0;
          c->spent < until && stale < STALE_CHANGES_MAX && draws < 2000 &&
          c->of_best.hits * 10 <= c->of_best.runs * 8 && price(&c->of_best) > PRICE_ENOUGH &&

@@ -58,8 +58,8 @@ static void count_run(const struct sim_world *world, struct hunt_tally *tally,
     for (uint32_t g = 0; g < plan->group_count; g++) {
         asked |= sim_plan_group_kind(plan, g)->generates_load;
     }
-    o->answered = metrics.operations_ok > 0 || !asked;
-    o->succeeded = metrics.operations_ok > 0;
+    o->asked = asked;
+    o->served = metrics.operations_ok > 0;
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         tally->faults[kind] += metrics.faults_of_kind[kind] > 0;
     }
@@ -140,7 +140,7 @@ bool hunt_system_works(const struct hunt_system *system)
     for (uint64_t seed = 1; seed <= (slow ? 1 : CALM_RUNS) && !works; seed++) {
         o = run_seed(system, &runner, &unused, seed, true);
         works = interrupt_signal || (o.end == HUNT_FOUND && !o.crashed && o.verdict != SIM_STUCK) ||
-                (o.answered && o.end != HUNT_CUT_SHORT);
+                ((o.served || !o.asked) && o.end != HUNT_CUT_SHORT);
     }
     runner_release(&runner);
     if (works) {
@@ -175,7 +175,8 @@ static _Noreturn void work(const struct hunt_search *s, struct board *board, uin
     struct runner runner;
     uint64_t counted_ns = 0;
     if (!runner_init(&runner, &s->system->stated.plan)) {
-        _exit(0);
+        errors_note("a worker could not start: %s", runner.problem);
+        _exit(EXIT_FAULT);
     }
     runner.hunted = "all";
     for (uint64_t i; (i = board->taken++) <= s->last_seed - s->first_seed;) {
@@ -187,7 +188,8 @@ static _Noreturn void work(const struct hunt_search *s, struct board *board, uin
         counted_ns += used_ns;
         o.cpu_ns = atomic_fetch_add(&board->tally.cpu_ns, used_ns) + used_ns;
         board->tally.seeds += o.end != HUNT_REFUSED;
-        board->tally.answered += o.succeeded;
+        board->tally.ended += o.end == HUNT_PASSED || o.end == HUNT_FOUND;
+        board->tally.served += o.served;
         if (o.end != HUNT_PASSED && write(out, &o, sizeof o) != (ssize_t)sizeof o) {
             break;
         }

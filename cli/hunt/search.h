@@ -23,8 +23,8 @@ struct hunt_outcome {
     uint32_t end; /* enum hunt_end */
     uint64_t seed;
     uint64_t cpu_ns; /* Of all workers together, until the end of this run. */
-    bool succeeded;  /* The system has served an operation. */
-    bool answered;   /* It has, or it has no clients. */
+    bool asked;      /* The system has clients, */
+    bool served;     /* and it has served an operation. */
     bool crashed;    /* The check is crash_free, or starts_again. */
     uint32_t verdict;
     uint32_t reason_at; /* See struct sim_check_state. */
@@ -42,7 +42,8 @@ struct hunt_cause {
 /* In how many runs something happened. */
 struct hunt_tally {
     atomic_uint_least64_t seeds;
-    atomic_uint_least64_t answered;
+    atomic_uint_least64_t ended; /* They were not cut short. */
+    atomic_uint_least64_t served;
     atomic_uint_least64_t cpu_ns;
     atomic_uint_least64_t faults[SIM_FAULT_KIND_COUNT];
     atomic_uint_least64_t checks_on[HUNT_GROUPS_MAX][HUNT_CHECKS_MAX];

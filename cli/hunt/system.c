@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/hunt/declaration.h"
 #include "cli/hunt/draw.h"
 #include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
@@ -10,16 +11,11 @@
 #include "sim/plan/configuration.h"
 #include "sim/plan/measures.h"
 
+#define COUNT_MAX 9
+
 static const char families[] =
 #include "cli/hunt/families.def"
     ;
-
-/* For kinds that declare nothing. Only a replicated log is known to survive a crash. */
-static const char cautious[] = "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\"], "
-                               "\"heals\": true, \"safe_checks\": [\"all\"]}";
-static const char cautious_log[] =
-    "{\"survives\": [\"pause\", \"isolate\", \"partition\", \"delay\", \"loss\", \"crash\"], "
-    "\"heals\": true, \"safe_checks\": [\"all\"], \"options\": [[{\"count\": 3}, {\"count\": 5}]]}";
 
 /* The user's --set values, and then those that make a scenario of only nodes complete. */
 struct completion {
@@ -55,14 +51,44 @@ static void complete(cJSON *tree, struct completion *c)
     }
 }
 
-static void add_counts(const cJSON *nodes, struct completion *c)
+static void add_counts(const cJSON *nodes, struct completion *c, int count)
 {
     for (int i = 0; i < cJSON_GetArraySize(nodes) && i < HUNT_GROUPS_MAX; i++) {
         const cJSON *group = cJSON_GetArrayItem(nodes, i);
         if (cJSON_IsObject(group) && !tree_get(group, "count")) {
-            sim_append(next_text(c), sizeof *c->texts, "nodes[%d].count=3", i);
+            char *text = next_text(c);
+            text[0] = '\0';
+            sim_append(text, sizeof *c->texts, "nodes[%d].count=%d", i, count);
         }
     }
+}
+
+static bool loads_with(const char *file, const struct completion *c)
+{
+    struct scenario scenario;
+    const bool loads = scenario_load(&scenario, file, c->all.items, c->all.count) == SIM_OK;
+    scenario_release(&scenario);
+    return loads;
+}
+
+/* Groups without a count stand in with three nodes. If the scenario needs more, as when it names
+ * n5, they keep the smallest odd count that will do. */
+static void find_counts(cJSON *nodes, const char *file, struct completion *c)
+{
+    const struct completion before = *c;
+    for (int count = 3; count <= COUNT_MAX; count += 2) {
+        add_counts(nodes, c, count);
+        if (loads_with(file, c)) {
+            for (cJSON *group = nodes->child; group && count > 3; group = group->next) {
+                if (!tree_get(group, "count")) {
+                    tree_set(group, "count", cJSON_CreateNumber(count));
+                }
+            }
+            return;
+        }
+        *c = before;
+    }
+    add_counts(nodes, c, 3);
 }
 
 /* The first load shows what is missing. The second shows whether groups of one node will do, for
@@ -83,66 +109,15 @@ static bool load_stated(struct hunt_system *system, const char *file,
     system->tree = cJSON_Duplicate(system->stated.tree, true);
     scenario_release(&system->stated);
     if (cJSON_IsObject(system->tree)) {
-        const cJSON *nodes = tree_get(system->tree, "nodes");
+        cJSON *nodes = tree_get(system->tree, "nodes");
         complete(system->tree, &c);
-        if (cJSON_GetArraySize(nodes) == 1 ||
-            scenario_load(&system->stated, file, c.all.items, c.all.count) != SIM_OK) {
-            add_counts(nodes, &c);
+        if (cJSON_GetArraySize(nodes) == 1 || !loads_with(file, &c)) {
+            find_counts(nodes, file, &c);
         }
-        scenario_release(&system->stated);
     }
     const bool loads = options_load(&system->stated, file, &c.all);
     free((void *)c.all.items);
     return loads;
-}
-
-/* The first word that a part of a declaration gets wrong; NULL if there is none. */
-static const char *wrong_word(const cJSON *part, const cJSON *known)
-{
-    static const char keys[] =
-        " timeout timeout_setting warm_up longest survives checks operations "
-        "settings options count config host link faults setup heals settle needs clients outages "
-        "safe_checks unsafe ";
-    const cJSON *member;
-    cJSON_ArrayForEach(member, part)
-    {
-        char word[64] = "";
-        SIM_APPEND(word, " %s ", member->string ? member->string : "[");
-        if (!strstr(keys, word)) {
-            return member->string ? member->string : "[";
-        }
-    }
-    cJSON_ArrayForEach(member, tree_get(part, "survives"))
-    {
-        if (!cJSON_IsString(member) || !tree_get(known, member->valuestring)) {
-            return cJSON_IsString(member) ? member->valuestring : "survives";
-        }
-    }
-    cJSON_ArrayForEach(member, tree_get(part, "options"))
-    {
-        for (const cJSON *variant = member->child; variant; variant = variant->next) {
-            const char *wrong = wrong_word(variant, known);
-            if (wrong) {
-                return wrong;
-            }
-        }
-    }
-    return NULL;
-}
-
-static bool load_declaration(struct hunt_system *system, uint32_t group)
-{
-    const struct sim_node_kind *kind = sim_plan_group_kind(&system->stated.plan, group);
-    system->declared[group] = cJSON_Parse(kind->hunting     ? kind->hunting
-                                          : kind->consensus ? cautious_log
-                                                            : cautious);
-    if (!cJSON_IsObject(system->declared[group])) {
-        return errors_add("the kind %s has a declaration for hunts that is not a JSON object",
-                          kind->name);
-    }
-    const char *wrong = wrong_word(system->declared[group], system->families);
-    return !wrong || errors_add("the kind %s has an unknown word in its declaration for hunts: %s",
-                                kind->name, wrong);
 }
 
 static bool add_families(struct hunt_system *system, uint32_t group, const char *names)
@@ -227,7 +202,8 @@ static cJSON *fixed_settings(const struct hunt_system *system, uint32_t group)
     }
     /* The variants' timeouts are meant for the machines that a hunt draws. */
     const char *timeout = tree_text(system->declared[group], "timeout_setting");
-    if (timeout && system->round_trip_ns > tree_time(system->declared[group], "timeout", 0) / 8) {
+    if (timeout && system->round_trip_ns >
+                       tree_time(system->declared[group], "timeout", DECLARATION_TIMEOUT_NS) / 8) {
         (void)tree_array(fixed, timeout);
     }
     return fixed;
@@ -277,7 +253,8 @@ static bool expects_safe_check(const cJSON *expect, const cJSON *part)
     return found;
 }
 
-/* The groups that have operations and serve no other group. None if nodes generate the load. */
+/* The groups that have operations and serve no other group. Two that name each other, such as a
+ * primary's group and its monitors, are partners. None if nodes generate the load. */
 static uint32_t askable_groups(const struct sim_plan *plan)
 {
     uint32_t askable = 0;
@@ -288,7 +265,7 @@ static uint32_t askable_groups(const struct sim_plan *plan)
             fits |= sim_operation_type(kind, f) != NULL;
         }
         for (uint32_t other = 0; other < plan->group_count; other++) {
-            fits &= other == g || !sim_group_names(plan, other, g);
+            fits &= !sim_group_names(plan, other, g) || sim_group_names(plan, g, other);
         }
         if (kind->generates_load) {
             return 0;
@@ -341,7 +318,8 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
     }
     system->round_trip_ns = round_trip(plan);
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        if (!load_declaration(system, g) || !add_families(system, g, survives)) {
+        system->declared[g] = declaration_load(sim_plan_group_kind(plan, g), system->families);
+        if (!system->declared[g] || !add_families(system, g, survives)) {
             return false;
         }
         system->fixed[g] = fixed_settings(system, g);

@@ -24,8 +24,13 @@ const char *tree_text(const cJSON *object, const char *key)
 
 uint64_t tree_time(const cJSON *object, const char *key, uint64_t otherwise_ns)
 {
+    return tree_duration(tree_get(object, key), otherwise_ns);
+}
+
+uint64_t tree_duration(const cJSON *value, uint64_t otherwise_ns)
+{
     char problem[UNITS_PROBLEM_MAX];
-    const char *text = tree_text(object, key);
+    const char *text = cJSON_GetStringValue(value);
     uint64_t time_ns = 0;
     return text && !units_parse(text, UNITS_DURATION, &time_ns, problem) ? time_ns : otherwise_ns;
 }
@@ -176,7 +181,14 @@ static void move_paths(cJSON *tree, const char *origin, const char *file)
     const cJSON *group;
     cJSON_ArrayForEach(group, tree_get(tree, "nodes"))
     {
-        redirect(tree_get(group, "config"), from, way);
+        const cJSON *config = tree_get(group, "config");
+        for (cJSON *setting = config ? config->child : NULL; setting; setting = setting->next) {
+            /* These are relative to the working folder. */
+            if (strcmp(setting->string, "command") != 0 &&
+                strcmp(setting->string, "open_folders") != 0) {
+                redirect(setting, from, way);
+            }
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 cJSON *tree_get(const cJSON *object, const char *key);
 const char *tree_text(const cJSON *object, const char *key); /* NULL: no such string. */
 uint64_t tree_time(const cJSON *object, const char *key, uint64_t otherwise_ns);
+uint64_t tree_duration(const cJSON *value, uint64_t otherwise_ns);
 bool tree_lists(const cJSON *array, const char *text);
 
 /* The member `key`, which is added if it is absent. */

@@ -153,6 +153,51 @@ Test(hunt, takes_a_process_for_a_linearizable_store)
                 "linearizable violated");
 }
 
+Test(hunt, judges_the_stated_clients_of_a_process_by_their_operations)
+{
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": "
+                 "\"/usr/bin/python3 -S nodes/process/example/store.py\"}}], \"duration\": \"2s\", "
+                 "\"clients\": [{\"count\": 3, \"think\": \"50ms\", \"prefer\": \"random\"}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json --trust " QUICK "--seeds 1..5 --findings 1 --budget 0",
+                "linearizable violated");
+    shell("grep -q '\"attempts\": 1' $D/out/*.json");
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": "
+                 "\"/usr/bin/python3 -S tests/plugins/maelstrom_node.py echo\", \"maelstrom\": "
+                 "true}}], \"duration\": \"2s\", "
+                 "\"clients\": [{\"operations\": {\"echo\": 1}, \"think\": \"50ms\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..1 --json >$D/r.json");
+    shell("grep -q liveness $D/r.json && ! grep -q linearizable $D/r.json");
+}
+
+Test(hunt, saves_a_command_as_it_is)
+{
+    shell("cd $D && printf '#!/bin/sh\\nexec /usr/bin/python3 -S "
+          "%s/nodes/process/example/store.py\\n' \"$OLDPWD\" >node && chmod +x node");
+    write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": \"./node\"}}], "
+                 "\"duration\": \"2s\"}");
+    shell(
+        "cd $D; $FALLACY hunt s.json --trust --jobs 1 --seeds 1..20 --findings 1 --budget 0 >said; "
+        "$FALLACY sweep findings --trust | grep -q 'linearizable' && grep -qF '\"./node\"' "
+        "findings/*.json");
+}
+
+Test(hunt, gives_clients_to_a_primary_with_monitors)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"primary_backup\", \"name\": \"db\", \"config\": {\"monitors\": "
+        "\"m\"}}, "
+        "{\"kind\": \"failover_monitor\", \"name\": \"m\", \"config\": {\"servers\": \"db\"}}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..10", "linearizable",
+                "succeeded in 10 of them");
+}
+
+Test(hunt, has_enough_nodes_for_the_stated_faults)
+{
+    write_system("{\"nodes\": [{\"kind\": \"raft\"}], \"faults\": [{\"at\": \"1s\", \"crash\": "
+                 "\"n5\", \"for\": \"1s\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..10", "0 findings in 10 seeds");
+}
+
 Test(hunt, reports_a_process_that_never_starts_or_answers)
 {
     write_system("{\"nodes\": [{\"kind\": \"process\", \"config\": {\"command\": \"false\"}}]}");
@@ -318,6 +363,21 @@ Test(hunt, ctrl_c_keeps_the_findings)
     EXPECT_EXIT(1, "sweep $D/out", "failed ");
 }
 
+Test(hunt, sweeps_the_tests_in_subfolders)
+{
+    write_system(RAFT);
+    EXPECT_EXIT(1,
+                "hunt $D/s.json " BUG "--jobs 1 --out $D/tests/raft --findings 1 --budget 200000");
+    shell("test -s $D/tests/raft/shrunk/*.json");
+    EXPECT_EXIT(1, "sweep $D/tests", "0 of 1 test passed");
+    EXPECT_EXIT(1, "sweep $D/tests --json >$D/r");
+    shell("grep -q '\"over_seeds\":.\\[\\]' $D/r"); /* One seed is too few to judge them. */
+    shell("mkdir $D/links && ln -s ../tests $D/links/tests");
+    EXPECT_EXIT(1, "sweep $D/links", "0 of 1 test passed");
+    shell("ln -s . $D/links/loop");
+    EXPECT_EXIT(2, "sweep $D/links", "form a loop");
+}
+
 Test(hunt, reports_bad_input)
 {
     write_system("{\"nodes\": [{\"kind\": \"rafd\"}]}");
@@ -340,6 +400,19 @@ Test(hunt, names_a_seed_that_runs_away)
     EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..40 --set max_events=10000",
                 "cut short. The first is", "/out/cut_short/");
     EXPECT_EXIT(1, "run $D/out/cut_short/*.json", "the limit is 10000");
+    EXPECT_EXIT(2, "hunt $D/s.json " QUICK "--seeds 1..1 --set max_events=30000",
+                "no seed ran to its end");
+}
+
+Test(hunt, shrink_gives_a_test_roles_for_names)
+{
+    write_system(
+        "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"4s\", \"nodes\": [{\"kind\": \"raft\", "
+        "\"name\": \"n\", \"count\": 3, \"bugs\": [\"R08_no_election_restriction\"]}], \"checks\": "
+        "\"all\", "
+        "\"clients\": [{}], \"faults\": [{\"at\": \"1s\", \"isolate\": \"n2\", \"for\": \"2s\"}]}");
+    EXPECT_EXIT(0, "shrink $D/s.json --seed 2 --test --budget 1000000 --out $D/t.json");
+    shell("grep -Eq '\"isolate\": \"(leader|follower|any)\"' $D/t.json");
 }
 
 Test(hunt, shrink_writes_a_test)

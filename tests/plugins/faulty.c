@@ -73,6 +73,9 @@ static const struct sim_node_kind faulty = {
     .facts = (const struct sim_fact[]){{"role", (const char *const[]){"follower", "leader", NULL}}},
     .fact_count = 1,
 #endif
+#ifdef HUNTING
+    .hunting = HUNTING,
+#endif
     .name = NAME,
     .summary = "",
     .state_bytes = 8,

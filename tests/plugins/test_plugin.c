@@ -39,6 +39,35 @@ static void build_faulty(const char *fault)
     shell(command);
 }
 
+static void declare(const char *declaration)
+{
+    char command[400];
+    (void)snprintf(command, sizeof command, "echo '#define HUNTING SIM_HUNTING(%s)' >$D/hunting.h",
+                   declaration);
+    shell(command);
+    build_faulty("NONE -include $D/hunting.h");
+}
+
+Test(plugin, a_hunt_names_the_error_in_a_declaration)
+{
+    static const char *const errors[][2] = {
+        {"{\"timeout\": 300}", "expected a duration such as \"300ms\" in \"timeout\""},
+        {"{\"survives\": \"crash\"}", "expected a list in \"survives\""},
+        {"{\"options\": [{\"count\": 3}]}", "expected a list in \"options\""},
+        {"{\"options\": [[{\"check\": []}]]}", "no key \"check\""},
+        {"{\"survives\": [\"fire\"]}", "no fault family \"fire\""},
+        {"{\"setup\": [{\"kill\": \"$leadr\"}]}", "no placeholder \"$leadr\""}};
+    write_scenario("", "faulty");
+    for (size_t i = 0; i < sizeof errors / sizeof *errors; i++) {
+        declare(errors[i][0]);
+        EXPECT_EXIT(2, "hunt $D/x.json --plugin $D/faulty.so --out $D/out --seeds 1..1",
+                    errors[i][1]);
+    }
+    declare("{\"survives\": [\"pause\"], \"options\": [[{\"unsafe\": false}]]}");
+    /* This is the message of `liveness`, so the checks are `all`. */
+    EXPECT_EXIT(2, "hunt $D/x.json --plugin $D/faulty.so --out $D/out", "acknowledged no write");
+}
+
 /* The example in the documentation of plug-ins works. */
 Test(plugin, the_example_of_the_page_works)
 {
