@@ -134,3 +134,18 @@ Test(shrink_command, refuses_what_it_cannot_do)
                 "none/min.json: cannot be written: No such file");
     cr_expect_not(exists("min.json"));
 }
+
+/* Written out, the steps of the clock would be 2,000 faults. */
+Test(shrink_command, shrinks_frequent_faults_as_they_are_written)
+{
+    shell(
+        "echo '{\"title\": \"t\", \"why\": \"w\", \"duration\": \"6s\", \"seed\": 2, "
+        "\"nodes\": [{\"kind\": \"raft\", \"name\": \"n\", \"count\": 3, "
+        "\"bugs\": [\"R08_no_election_restriction\"]}], \"checks\": \"all\", \"clients\": [{}], "
+        "\"faults\": [{\"at\": \"1s\", \"isolate\": \"n2\", \"for\": \"2s\"}, {\"at\": \"1ms\", "
+        "\"command\": {\"of\": \"follower\", \"name\": \"campaign\"}, \"every\": \"1s\"}, "
+        "{\"at\": \"1ms\", \"clock\": {\"of\": \"any\", \"step\": \"1ms\"}, \"every\": \"2ms\"}]}' "
+        ">$D/s.json");
+    EXPECT_EXIT(0, "shrink $D/s.json --budget 100000 --out $D/min.json");
+    shell("test $(grep -c '\"at\"' $D/min.json) -le 3");
+}

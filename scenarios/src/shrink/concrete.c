@@ -7,6 +7,10 @@
 #include "scenarios/src/shrink/shrink.h"
 #include "sim/base/heap.h"
 
+/* With more strikes, a run keeps its repeating faults: the budget would not suffice to remove them
+ * one by one. */
+#define REPEATS_MAX 300
+
 struct list {
     struct shrink *s;
     struct sim_fault *faults;
@@ -278,7 +282,8 @@ bool shrink_concrete(struct shrink *s)
     bool good = faults != NULL;
     if (good) {
         memcpy(faults, drawn, count * sizeof *faults);
-        good = collect(&list, &watch, faults, (uint32_t)count) && shrink_copy(s, &candidate);
+        good = collect(&list, &watch, faults, (uint32_t)count) &&
+               list.count <= count + REPEATS_MAX && shrink_copy(s, &candidate);
     }
     if (good) {
         free(candidate.faults);
