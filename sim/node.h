@@ -221,6 +221,10 @@ void sim_handed_over(struct sim_env *env, uint32_t target, bool answers);
  * two runs are equal even if their lines differ. */
 void sim_log(struct sim_env *env, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* Tell the check `message_storm` of an operation that the node starts by itself, such as the
+ * renewal of a lease. */
+void sim_count_work(struct sim_env *env);
+
 /* End the process after the current event, until the node is started again. Its machine keeps
  * running: it keeps all disk writes, synced or not, and closes the connections. */
 void sim_exit(struct sim_env *env);

@@ -146,5 +146,6 @@ void chain_master_tick(struct chain *c)
         .function = RENEW, .sequence = c->config.epoch, .key = p->store.self, .value = now_ns};
     if (chain_is_marked_tail(c) && now_ns >= c->renews_at_ns && paxos_submit(p, &renewal)) {
         c->renews_at_ns = now_ns + (uint64_t)sim_setting(p->store.env, CHAIN_LEASE) / 4;
+        sim_count_work(p->store.env);
     }
 }

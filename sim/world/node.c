@@ -483,6 +483,11 @@ void sim_handed_over(struct sim_env *env, uint32_t target, bool answers)
     sim_checks_handed_over(env->checks, env->id, target, answers);
 }
 
+void sim_count_work(struct sim_env *env)
+{
+    env->work++;
+}
+
 void sim_log(struct sim_env *env, const char *format, ...)
 {
     const struct sim_world *world = env->world;
