@@ -70,6 +70,7 @@ static bool store(const struct option_row *option, const char *value)
     case OPTION_PLUGIN: {
         char problem[PLUGIN_PROBLEM_MAX];
         const bool loaded = plugin_load(value, problem);
+        shell_plugin_is(value);
         if (!loaded) {
             errors_add("--plugin %s: %s", value, problem);
         }

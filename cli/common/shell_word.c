@@ -37,6 +37,21 @@ const char *shell_program(void)
     return program && *program ? program + 1 : "fallacy";
 }
 
+static const char *plugins[PLUGINS_MAX];
+static size_t plugin_count;
+
+void shell_plugin_is(const char *given)
+{
+    for (size_t i = 0; i < plugin_count; i++) {
+        if (strcmp(plugins[i], given) == 0) {
+            return;
+        }
+    }
+    if (plugin_count < PLUGINS_MAX) {
+        plugins[plugin_count++] = given;
+    }
+}
+
 const char *shell_line(const char *const *words, const char *const *sets, size_t set_count)
 {
     static char *line;
@@ -57,11 +72,9 @@ const char *shell_line(const char *const *words, const char *const *sets, size_t
         shell_put_word(sets[i], stream);
     }
     fputs(runs && scenario_trusted ? " --trust" : "", stream);
-    size_t plugin_count;
-    const struct plugin *plugins = plugin_list(&plugin_count);
     for (size_t i = 0; runs && i < plugin_count; i++) {
         fputs(" --plugin", stream);
-        shell_put_word(plugins[i].file, stream);
+        shell_put_word(plugins[i], stream);
     }
     return fclose(stream) == 0 ? line : "(out of memory)";
 }

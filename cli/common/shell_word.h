@@ -12,8 +12,11 @@ void shell_put_word(const char *word, FILE *stream);
 void shell_program_is(const char *called);
 const char *shell_program(void);
 
+/* Remember a value of --plugin, which must stay valid. */
+void shell_plugin_is(const char *given);
+
 /* "build/fallacy run x.json --seed 3 --set duration=5s": `words` end with NULL, and --set comes
- * before each of `sets`; --trust follows if it was given, and so do plug-ins that are loaded.
+ * before each of `sets`; --trust follows if it was given, and so does each --plugin.
  * The line is valid until the next call. */
 const char *shell_line(const char *const *words, const char *const *sets, size_t set_count);
 
