@@ -3,6 +3,7 @@
 #include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
 #include "sim/base/text.h"
+#include "sim/plan/configuration.h"
 
 #define WRONG "the kind %s has an error in its declaration for hunts: "
 
@@ -83,35 +84,63 @@ static bool placeholders_are_known(const char *kind, const cJSON *value)
     return !inner;
 }
 
+static bool has_setting(const struct sim_node_kind *kind, const char *name)
+{
+    return !name || sim_setting_named(kind, name) != SIM_NOBODY ||
+           errors_add(WRONG "there is no setting \"%s\"", kind->name, name);
+}
+
 /* Sets `checks` if the part, or a variant in it, names any. */
-static bool part_is_right(const char *kind, const cJSON *part, const cJSON *families, bool *checks)
+static bool part_is_right(const struct sim_node_kind *kind, const cJSON *part,
+                          const cJSON *families, bool *checks)
 {
     const cJSON *item;
     *checks |= tree_get(part, "checks") || tree_get(part, "safe_checks");
     cJSON_ArrayForEach(item, part)
     {
-        if (!member_is_right(kind, item) || !placeholders_are_known(kind, item)) {
+        if (!member_is_right(kind->name, item) || !placeholders_are_known(kind->name, item)) {
+            return false;
+        }
+    }
+    cJSON_ArrayForEach(item, tree_get(part, "settings"))
+    {
+        if (!has_setting(kind, item->string)) {
             return false;
         }
     }
     cJSON_ArrayForEach(item, tree_get(part, "survives"))
     {
         if (!tree_get(families, item->valuestring)) {
-            return errors_add(WRONG "there is no fault family \"%s\"", kind, item->valuestring);
+            return errors_add(WRONG "there is no fault family \"%s\"", kind->name,
+                              item->valuestring);
         }
     }
     cJSON_ArrayForEach(item, tree_get(part, "options"))
     {
         for (const cJSON *variant = item->child; variant; variant = variant->next) {
             if (tree_get(variant, "timeout_setting")) {
-                return errors_add(WRONG "a variant cannot have \"timeout_setting\"", kind);
+                return errors_add(WRONG "a variant cannot have \"timeout_setting\"", kind->name);
             }
             if (!part_is_right(kind, variant, families, checks)) {
                 return false;
             }
         }
     }
-    return true;
+    return has_setting(kind, tree_text(part, "timeout_setting"));
+}
+
+bool declaration_names_check(const cJSON *part, const char *name)
+{
+    const cJSON *option;
+    bool found = tree_lists(tree_get(part, "checks"), name) ||
+                 tree_lists(tree_get(part, "safe_checks"), name);
+    cJSON_ArrayForEach(option, tree_get(part, "options"))
+    {
+        for (const cJSON *variant = option->child; variant; variant = variant->next) {
+            found |= declaration_names_check(variant, name);
+        }
+    }
+    return found;
 }
 
 cJSON *declaration_load(const struct sim_node_kind *kind, const cJSON *families)
@@ -119,7 +148,7 @@ cJSON *declaration_load(const struct sim_node_kind *kind, const cJSON *families)
     const char *otherwise = kind->consensus ? cautious_log : cautious;
     cJSON *declared = cJSON_Parse(kind->hunting ? kind->hunting : otherwise);
     bool checks = false;
-    if (!(cJSON_IsObject(declared) ? part_is_right(kind->name, declared, families, &checks)
+    if (!(cJSON_IsObject(declared) ? part_is_right(kind, declared, families, &checks)
                                    : errors_add(WRONG "expected a JSON object", kind->name))) {
         cJSON_Delete(declared);
         return NULL;

@@ -13,4 +13,7 @@
  * as keys. NULL, after a message, if the declaration is malformed. */
 cJSON *declaration_load(const struct sim_node_kind *kind, const cJSON *families);
 
+/* Does the part, or a variant in it, list the check? */
+bool declaration_names_check(const cJSON *part, const char *name);
+
 #endif

@@ -77,33 +77,85 @@ static bool changes(const cJSON *faults, const cJSON *fixed)
     return false;
 }
 
-/* Is it a workload that the scenario states for the group? */
-static bool is_stated_for(const struct draw *d, uint32_t g, const cJSON *workload)
+/* The scenario's workload with this number, if it is one of the group; else NULL. */
+static cJSON *stated_workload(const struct draw *d, uint32_t g, uint32_t number)
 {
-    const char *target = tree_text(workload, "target");
-    return target ? strcmp(target, d->plan->groups[g].name) == 0
-                  : d->plan->workloads[0].target_group == g;
+    cJSON *workload = cJSON_GetArrayItem(tree_get(d->tree, "clients"), (int)number);
+    return d->plan->workloads[number].target_group == g ? workload : NULL;
+}
+
+static bool is_used(const struct sim_plan *plan, uint32_t g, uint32_t function)
+{
+    bool used = false;
+    for (const struct sim_workload *w = plan->workloads; w < plan->workloads + plan->workload_count;
+         w++) {
+        used |= w->target_group == g && !w->scripted && w->weight[function] > 0;
+    }
+    for (const struct sim_script_step *s = plan->script; s < plan->script + plan->script_count;
+         s++) {
+        used |= s->function == function &&
+                plan->workloads[plan->nodes[s->client].group].target_group == g;
+    }
+    return used;
 }
 
 /* Do the group's stated clients use only operations of these mixes? */
 static bool covers(const struct draw *d, uint32_t g, const cJSON *mixes)
 {
-    const cJSON *workload;
-    const cJSON *used;
-    cJSON_ArrayForEach(workload, tree_get(d->system->tree, "clients"))
-    {
-        cJSON_ArrayForEach(used, tree_get(workload, "operations"))
-        {
-            const cJSON *mix = mixes->child;
-            while (mix && !tree_get(mix, used->string)) {
-                mix = mix->next;
-            }
-            if (!mix && is_stated_for(d, g, workload)) {
-                return false;
-            }
+    for (uint32_t f = 0; mixes && f < SIM_FUNCTIONS_MAX; f++) {
+        const struct sim_operation_type *type =
+            sim_operation_type(sim_plan_group_kind(d->plan, g), f);
+        const cJSON *mix = mixes->child;
+        while (type && mix && !tree_get(mix, type->name)) {
+            mix = mix->next;
+        }
+        if (type && !mix && is_used(d->plan, g, f)) {
+            return false;
         }
     }
     return true;
+}
+
+static bool is_patience(const cJSON *member)
+{
+    return strcmp(member->string, "timeout") == 0 || strcmp(member->string, "attempts") == 0;
+}
+
+/* A variant's `clients` need drawn clients, or stated ones that agree with a patience. */
+static bool clients_fit(const struct draw *d, uint32_t g, const cJSON *clients)
+{
+    const cJSON *first = cJSON_GetArrayItem(clients, 0);
+    const cJSON *member;
+    bool fit = sim_group_has_clients(d->plan, g);
+    cJSON_ArrayForEach(member, first)
+    {
+        fit &= is_patience(member);
+    }
+    for (uint32_t i = 0; i < d->plan->workload_count; i++) {
+        fit &= agrees(stated_workload(d, g, i), first);
+    }
+    return !clients || d->asked == g || fit;
+}
+
+/* A variant that asks for no value, with null, agrees with a stated default. */
+static bool settings_fit(const struct draw *d, uint32_t g, const cJSON *wanted)
+{
+    const struct sim_plan_node *node = sim_group_node(d->plan, g);
+    const cJSON *member;
+    bool fit = true;
+    cJSON_ArrayForEach(member, wanted)
+    {
+        const cJSON *fixed = tree_get(d->system->fixed[g], member->string);
+        const uint32_t i = sim_setting_named(node->kind, member->string);
+        if (fixed && cJSON_IsNull(member) && i != SIM_NOBODY) {
+            const struct sim_value standard = sim_setting_standard(node, i);
+            fit &= node->settings[i].low == standard.low && node->settings[i].high == standard.high;
+        } else {
+            fit &= agrees(fixed, member) &&
+                   agrees(tree_get(tree_get(group_of(d, g), "config"), member->string), member);
+        }
+    }
+    return fit;
 }
 
 /* Does the variant agree with the scenario, and with the variants chosen so far? */
@@ -112,14 +164,13 @@ static bool fits(const struct draw *d, uint32_t g, const cJSON *variant)
     const cJSON *group = group_of(d, g);
 
     return agrees(tree_get(group, "count"), tree_get(variant, "count")) &&
-           agrees(tree_get(group, "config"), tree_get(variant, "config")) &&
-           agrees(d->system->fixed[g], tree_get(variant, "config")) &&
+           settings_fit(d, g, tree_get(variant, "config")) &&
            !changes(tree_get(variant, "setup"), d->system->fixed[g]) &&
            !changes(tree_get(variant, "faults"), d->system->fixed[g]) &&
            agrees(tree_get(group, "host"), tree_get(variant, "host")) &&
            has_needed(d, g, variant) && !(tree_get(variant, "host") && states(d, "hosts")) &&
-           !(tree_get(variant, "clients") && d->asked != g) &&
-           (!tree_get(variant, "operations") || covers(d, g, tree_get(variant, "operations"))) &&
+           clients_fit(d, g, tree_get(variant, "clients")) &&
+           covers(d, g, tree_get(variant, "operations")) &&
            !(cJSON_IsFalse(tree_get(variant, "heals")) && d->plan->group_count > 1) &&
            !(cJSON_IsTrue(tree_get(variant, "unsafe")) && d->system->stays_safe);
 }
@@ -234,19 +285,6 @@ static uint64_t declared_time(const struct draw *d, uint32_t group, const char *
     return tree_time(draw_declared(d, group, key), key, otherwise_ns);
 }
 
-static uint64_t timeout_of(const struct draw *d, uint32_t group)
-{
-    const struct sim_plan_node *node = sim_group_node(d->plan, group);
-    const char *name = tree_text(d->system->declared[group], "timeout_setting");
-    const uint32_t setting = name ? sim_setting_named(node->kind, name) : SIM_NOBODY;
-    uint64_t timeout_ns = declared_time(d, group, "timeout", DECLARATION_TIMEOUT_NS);
-    if (setting != SIM_NOBODY && tree_get(d->system->fixed[group], name)) {
-        const bool in_ms = node->kind->settings[setting].type == SIM_SETTING_COUNT;
-        timeout_ns = (uint64_t)node->settings[setting].high * (in_ms ? SIM_MS : 1);
-    }
-    return timeout_ns < SIM_MS ? SIM_MS : timeout_ns > 3600 * SIM_S ? 3600 * SIM_S : timeout_ns;
-}
-
 static void raise_to(uint64_t *value, uint64_t least)
 {
     *value = *value > least ? *value : least;
@@ -257,7 +295,8 @@ static void draw_times(struct draw *d)
     uint64_t longest_ns = 0;
     const cJSON *fault;
     for (uint32_t g = 0; g < d->plan->group_count; g++) {
-        d->timeouts_ns[g] = timeout_of(d, g);
+        d->timeouts_ns[g] =
+            hunt_timeout(d->system, g, declared_time(d, g, "timeout", DECLARATION_TIMEOUT_NS));
         raise_to(&d->timeout_ns, d->timeouts_ns[g]);
         raise_to(&d->warm_up_ns, declared_time(d, g, "warm_up", 0));
         raise_to(&d->settle_ns, declared_time(d, g, "settle", 0));
@@ -290,6 +329,10 @@ static void draw_machines(struct draw *d)
     uint64_t t = SIM_S;
     for (uint32_t g = 0; g < d->plan->group_count; g++) {
         t = d->timeouts_ns[g] < t ? d->timeouts_ns[g] : t;
+    }
+    for (uint32_t i = 0; i < d->plan->workload_count; i++) {
+        const uint64_t patience_ns = d->plan->workloads[i].timeout_ns / 4; /* For several hops. */
+        t = patience_ns < t ? patience_ns : t;
     }
     if (!states(d, "links") && !states(d, "regions")) {
         cJSON *rule = cJSON_CreateObject();
@@ -377,21 +420,20 @@ static void draw_clients(struct draw *d, bool calm)
     }
 }
 
-/* Stated clients get the patience that a kind declares for all its clients, unless they have one.
+/* Stated clients get the patience that a kind declares for its clients, unless they have their own.
  */
 static void complete_clients(struct draw *d)
 {
-    static const char *const keys[] = {"timeout", "attempts"};
-    cJSON *workload;
-    cJSON_ArrayForEach(workload, tree_get(d->tree, "clients"))
-    {
-        for (uint32_t g = 0; g < d->plan->group_count; g++) {
-            const cJSON *given = cJSON_GetArrayItem(tree_get(d->system->declared[g], "clients"), 0);
-            for (size_t i = 0; i < sizeof keys / sizeof *keys && is_stated_for(d, g, workload);
-                 i++) {
-                if (tree_get(given, keys[i]) && !tree_get(workload, keys[i])) {
-                    tree_set(workload, keys[i], draw_fill(d, g, tree_get(given, keys[i])));
-                }
+    const cJSON *member;
+    for (uint32_t i = 0; i < d->plan->workload_count; i++) {
+        const uint32_t g = d->plan->workloads[i].target_group;
+        cJSON *workload = stated_workload(d, g, i);
+        const cJSON *first =
+            cJSON_GetArrayItem(tree_get(draw_declared(d, g, "clients"), "clients"), 0);
+        cJSON_ArrayForEach(member, first)
+        {
+            if (is_patience(member) && !tree_get(workload, member->string)) {
+                tree_set(workload, member->string, draw_fill(d, g, member));
             }
         }
     }

@@ -27,6 +27,9 @@ SIM_NODISCARD bool hunt_system_load(struct hunt_system *system, const char *file
                                     const struct option_list *sets, const char *survives);
 void hunt_system_release(struct hunt_system *system);
 
+/* The group's timeout: that of its settings if they are fixed, else `timeout_ns`. */
+uint64_t hunt_timeout(const struct hunt_system *system, uint32_t group, uint64_t timeout_ns);
+
 /* The scenario of a seed, for cJSON_Delete(). A calm one has no drawn faults. */
 cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm);
 

@@ -204,6 +204,9 @@ static bool work_out(struct hunt *h)
     const uint32_t count = h->search.cause_count;
     const uint64_t budget = count > 4 ? h->budget / count * 4 : h->budget;
     for (uint32_t i = 0; i < count && budget > 0 && !interrupted(); i++) {
+        if (h->search.causes[i].first.hung) {
+            continue;
+        }
         if (!h->json) {
             (void)printf("Making a test of %s; a smaller --budget takes less time\n",
                          h->findings[i].name);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cli/common/shell_word.h"
+#include "cli/hunt/declaration.h"
 #include "cli/hunt/tree.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
@@ -25,6 +26,19 @@ static const struct {
 } common_faults[] = {{SIM_FAULT_CRASH, "crash"}, {SIM_FAULT_KILL, "kill"},
                      {SIM_FAULT_PAUSE, "pause"}, {SIM_FAULT_PARTITION, "partition"},
                      {SIM_FAULT_LINK, "delay"},  {SIM_FAULT_DISK, "disk_slow"}};
+
+/* The scenario may rule out all variants that have the check. */
+static bool is_declared(const struct hunt_system *system, uint32_t group, uint32_t check)
+{
+    const struct sim_plan *plan = &system->stated.plan;
+    const bool exists =
+        check < SIM_CHECK_COUNT ||
+        (check >= SIM_CHECKS_OF_KIND &&
+         check - SIM_CHECKS_OF_KIND < sim_plan_group_kind(plan, group)->check_count);
+    return exists && !tree_get(system->tree, "checks") &&
+           declaration_names_check(system->declared[group],
+                                   sim_check_info(plan, group, check).name);
+}
 
 /* "faults" and "checks" map names to numbers of seeds; the keys with "never" are lists. */
 static void add_exercised(cJSON *object, const struct hunt *h)
@@ -51,7 +65,7 @@ static void add_exercised(cJSON *object, const struct hunt *h)
             if (tally->checks_tested[g][c] > 0) {
                 result_json_u64(checks, sim_check_name(plan, g, c).text,
                                 tally->checks_tested[g][c]);
-            } else if (tally->checks_on[g][c] > 0) {
+            } else if (tally->checks_on[g][c] > 0 || is_declared(&h->system, g, c)) {
                 (void)cJSON_AddItemToArray(never_tested,
                                            cJSON_CreateString(sim_check_name(plan, g, c).text));
             }

@@ -383,13 +383,14 @@ static cJSON *loosen(cJSON *tree)
  * errors too low, and a third lower again, because later versions run differently. */
 static uint64_t seeds_needed(const struct sample *sample)
 {
-    uint64_t root = 0;
-    while (root * root < sample->hits) {
+    uint64_t root = 0; /* In hundredths, as is `hits`. */
+    while (root * root < 10000 * sample->hits) {
         root++;
     }
-    const uint64_t hits = sample->hits > 2 * root ? sample->hits - 2 * root : 0;
+    /* The square root of a count has a standard error of 1/2. */
+    const uint64_t hits = root > 100 ? (root - 101) * (root - 101) / 100 : 0;
     /* (1 - p)^n < e^-pn, and e^-7 < 1/1000. */
-    const uint64_t seeds = hits ? (21 * sample->runs + 2 * hits - 1) / (2 * hits) : UINT64_MAX;
+    const uint64_t seeds = hits ? (2100 * sample->runs + 2 * hits - 1) / (2 * hits) : UINT64_MAX;
     return seeds < SEEDS_MIN ? SEEDS_MIN : seeds;
 }
 

@@ -104,7 +104,7 @@ static struct hunt_outcome run_seed(const struct hunt_system *system, struct run
     struct watch watch = {&scenario.plan, tally};
     const struct sim_sink sink = {&watch, 1u << SIM_REC_SEND, note_sent};
     struct sim_world *world;
-    uint64_t wall_ns;
+    uint64_t wall_ns = 0;
     cJSON *tree = hunt_draw(system, seed, calm);
     if (!tree_load(&scenario, tree, system->stated.file)) {
         o.end = HUNT_REFUSED;
@@ -118,6 +118,7 @@ static struct hunt_outcome run_seed(const struct hunt_system *system, struct run
     } else {
         count_run(world, tally, &o);
         judge(world, &o);
+        o.hung = o.crashed && wall_ns >= 2 * SIM_S && sim_plan_takes_snapshots(&scenario.plan);
     }
     runner_forget(runner);
     scenario_release(&scenario);

@@ -26,6 +26,7 @@ struct hunt_outcome {
     bool asked;      /* The system has clients, */
     bool served;     /* and it has served an operation. */
     bool crashed;    /* The check is crash_free, or starts_again. */
+    bool hung;       /* A model crashed by not returning, which costs seconds in each run. */
     uint32_t verdict;
     uint32_t reason_at; /* See struct sim_check_state. */
     struct sim_check_name check;

@@ -7,6 +7,7 @@
 #include "cli/hunt/draw.h"
 #include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
+#include "scenarios/src/values/units.h"
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 #include "sim/plan/measures.h"
@@ -209,6 +210,31 @@ static cJSON *fixed_settings(const struct hunt_system *system, uint32_t group)
     return fixed;
 }
 
+uint64_t hunt_timeout(const struct hunt_system *system, uint32_t group, uint64_t timeout_ns)
+{
+    const struct sim_plan_node *node = sim_group_node(&system->stated.plan, group);
+    const char *name = tree_text(system->declared[group], "timeout_setting");
+    const uint32_t setting = name ? sim_setting_named(node->kind, name) : SIM_NOBODY;
+    if (setting != SIM_NOBODY && tree_get(system->fixed[group], name)) {
+        const bool in_ms = node->kind->settings[setting].type == SIM_SETTING_COUNT;
+        timeout_ns = (uint64_t)node->settings[setting].high * (in_ms ? SIM_MS : 1);
+    }
+    return timeout_ns < SIM_MS ? SIM_MS : timeout_ns > 3600 * SIM_S ? 3600 * SIM_S : timeout_ns;
+}
+
+/* Such a system may never make progress, and that is no bug of its code. */
+static void note_slow_machines(const struct hunt_system *system, uint32_t group)
+{
+    const char *name = tree_text(system->declared[group], "timeout_setting");
+    const uint64_t timeout_ns = hunt_timeout(
+        system, group, tree_time(system->declared[group], "timeout", DECLARATION_TIMEOUT_NS));
+    if (name && system->round_trip_ns > timeout_ns / 3) {
+        errors_note("a round trip with a sync takes up to %s on the stated machines, so %s may be "
+                    "too short for any progress; consider a longer one",
+                    units_format(tree_round(system->round_trip_ns), UNITS_DURATION).text, name);
+    }
+}
+
 /* The ninth decile. */
 static uint64_t at_least(uint64_t time_ns, const struct sim_dist *dist)
 {
@@ -323,6 +349,7 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
             return false;
         }
         system->fixed[g] = fixed_settings(system, g);
+        note_slow_machines(system, g);
         system->stays_safe |=
             tree_get(system->tree, "checks") ||
             expects_safe_check(tree_get(system->tree, "expect"), system->declared[g]);

@@ -156,7 +156,16 @@ static void redirect(cJSON *value, const char *folder, const char *way)
     SIM_APPEND(path, "%s%.*s", folder, (int)strcspn(text, " "), text);
     if (stat(path, &unused) == 0) {
         path[0] = '\0';
-        SIM_APPEND(path, "%s%s", way, way[0] && strncmp(text, "./", 2) == 0 ? text + 2 : text);
+        size_t kept = strlen(way);
+        text += way[0] && strncmp(text, "./", 2) == 0 ? 2 : 0;
+        /* "a/" and "../b" give "b". */
+        for (; strncmp(text, "../", 3) == 0 && kept > 0 &&
+               !(kept >= 3 && strncmp(way + kept - 3, "../", 3) == 0);
+             text += 3) {
+            for (kept--; kept > 0 && way[kept - 1] != '/'; kept--) {
+            }
+        }
+        SIM_APPEND(path, "%s%.*s%s", kept || !way[0] ? "" : "./", (int)kept, way, text);
         (void)cJSON_SetValuestring(value, path);
     }
 }

@@ -25,6 +25,7 @@ struct suite {
     cJSON *results; /* For --json. */
     FILE *junit;    /* NULL: none. */
     uint64_t count;
+    uint64_t passed;
     uint64_t failed;
 };
 
@@ -96,7 +97,7 @@ static void report(struct suite *suite, const struct sweep_report *r)
                           : result->met               ? "passed"
                           : result->finding_count > 0 ? "failed"
                                                       : "vacuous";
-    suite->count += !result->interrupted;
+    suite->passed += !result->interrupted && result->met;
     suite->failed += !result->interrupted && !result->met;
     if (suite->junit) {
         sweep_report_suite(r, suite->junit);
@@ -156,7 +157,7 @@ static bool conclude(struct suite *suite)
 {
     if (!suite->tests->json) {
         (void)printf("%s%" PRIu64 " of %" PRIu64 " test%s passed.\n",
-                     interrupted() ? "Stopped: " : "", suite->count - suite->failed, suite->count,
+                     interrupted() ? "Stopped: " : "", suite->passed, suite->count,
                      SIM_PLURAL(suite->count));
         return true;
     }
@@ -190,6 +191,7 @@ static int run_suite(struct suite *suite)
         suite->junit = output.stream;
         (void)fputs(SWEEP_JUNIT_BEGIN, suite->junit);
     }
+    suite->count = end - begin;
     const bool ran = visit(suite, begin, end, true);
     if (tests->junit) {
         (void)fputs(SWEEP_JUNIT_END, suite->junit);

@@ -165,7 +165,8 @@ static void on_other(void *state, const struct sim_event *event)
     } else if (event->kind == SIM_EVENT_COMMAND && event->command == PROMOTE) {
         pb_become_primary(p, p->epoch + 1, (1U << p->servers.size) - 1);
     } else if (event->kind == SIM_EVENT_COMMAND) {
-        p->primary.switching_over = p->primary.active && p->monitors.size > 0;
+        p->primary.switching_over =
+            p->primary.active && p->monitors.size > 0 && p->servers.size > 1;
     }
 }
 
@@ -369,4 +370,6 @@ const struct sim_node_kind failover_monitor_kind = {
     .replies = replies,
     .objects = SIM_NO_OBJECTS,
     .configuration = &pb_configuration,
+    .hunting =
+#include "nodes/primary_backup/monitor_hunt.def"
 };

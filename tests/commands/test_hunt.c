@@ -165,8 +165,8 @@ Test(hunt, judges_the_stated_clients_of_a_process_by_their_operations)
                  "\"/usr/bin/python3 -S tests/plugins/maelstrom_node.py echo\", \"maelstrom\": "
                  "true}}], \"duration\": \"2s\", "
                  "\"clients\": [{\"operations\": {\"echo\": 1}, \"think\": \"50ms\"}]}");
-    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..1 --json >$D/r.json");
-    shell("grep -q liveness $D/r.json && ! grep -q linearizable $D/r.json");
+    EXPECT_EXIT(0, "hunt $D/s.json --trust " QUICK "--seeds 1..1", "liveness 1",
+                "never tested\n  linearizable");
 }
 
 Test(hunt, saves_a_command_as_it_is)
@@ -189,6 +189,44 @@ Test(hunt, gives_clients_to_a_primary_with_monitors)
         "{\"kind\": \"failover_monitor\", \"name\": \"m\", \"config\": {\"servers\": \"db\"}}]}");
     EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..10", "linearizable",
                 "succeeded in 10 of them");
+}
+
+Test(hunt, keeps_the_promises_that_the_stated_parts_allow)
+{
+    write_system("{\"nodes\": [{\"kind\": \"primary_backup\", \"config\": {\"fsync_interval\": "
+                 "\"0s\", \"lease\": \"500ms\"}}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..10", "no_lost_writes 10");
+    write_system(
+        "{\"nodes\": [{\"kind\": \"dynamo\", \"config\": {\"exchange_interval\": \"0s\"}}], "
+        "\"clients\": [{\"think\": \"100ms\", \"operations\": {\"add\": 1, \"read_set\": 1}}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..30", "no_lost_writes 30",
+                "never tested\n  linearizable, replicas_converge");
+    write_system("{\"nodes\": [{\"kind\": \"zookeeper\"}], \"clients\": [{\"think\": \"100ms\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..10", "liveness 10");
+}
+
+Test(hunt, draws_machines_that_suit_impatient_clients)
+{
+    write_system("{\"nodes\": [{\"kind\": \"primary_backup\"}], \"clients\": [{\"count\": 3, "
+                 "\"think\": \"100ms\", \"timeout\": \"100ms\", \"attempts\": 1}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..30");
+}
+
+Test(hunt, warns_of_a_timeout_that_is_too_short_for_the_stated_disks)
+{
+    write_system(
+        "{\"nodes\": [{\"kind\": \"raft\", \"host\": {\"disk\": {\"sync\": \"200ms\"}}}]}");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..1 --budget 0",
+                "election_timeout may be too short");
+}
+
+Test(hunt, an_idle_chain_and_a_lone_primary_pass)
+{
+    write_system("{\"nodes\": [{\"kind\": \"chain\"}], \"duration\": \"2min\", \"clients\": "
+                 "[{\"think\": \"10s\"}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..8", "message_storm 8");
+    write_system("{\"nodes\": [{\"kind\": \"primary_backup\", \"count\": 1}]}");
+    EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..20", "command");
 }
 
 Test(hunt, has_enough_nodes_for_the_stated_faults)

@@ -48,6 +48,19 @@ static void declare(const char *declaration)
     build_faulty("NONE -include $D/hunting.h");
 }
 
+Test(plugin, a_hunt_does_not_repeat_an_endless_loop)
+{
+    shell("sed -n '/^```c$/,/^```$/p' docs/hunt.md | grep -v '^```' | "
+          "sed 's/.*The bug.*/if (!last \\&\\& op->function == SIM_READ \\&\\& op->sequence == 8) "
+          "for (;;);/' >$D/store.c && "
+          "cc -shared -fPIC $D/store.c -o $D/store.so $(" PKG_CONFIG "fallacy) && mkdir $D/sc && "
+          "echo '{\"plugins\": [\"../store.so\"], \"nodes\": [{\"kind\": \"store\"}]}' "
+          ">$D/sc/s.json");
+    EXPECT_EXIT(1, "hunt $D/sc/s.json --trust --jobs 1 --findings 1 --out $D/found",
+                "did not return", "runs 1 seed");
+    shell("grep -qF '\"../store.so\"' $D/found/*.json");
+}
+
 Test(plugin, a_hunt_names_the_error_in_a_declaration)
 {
     static const char *const errors[][2] = {
@@ -55,6 +68,7 @@ Test(plugin, a_hunt_names_the_error_in_a_declaration)
         {"{\"survives\": \"crash\"}", "expected a list in \"survives\""},
         {"{\"options\": [{\"count\": 3}]}", "expected a list in \"options\""},
         {"{\"options\": [[{\"check\": []}]]}", "no key \"check\""},
+        {"{\"settings\": {\"batch\": [1]}}", "no setting \"batch\""},
         {"{\"survives\": [\"fire\"]}", "no fault family \"fire\""},
         {"{\"setup\": [{\"kill\": \"$leadr\"}]}", "no placeholder \"$leadr\""}};
     write_scenario("", "faulty");
@@ -84,7 +98,7 @@ Test(plugin, a_hunt_leads_to_a_regression_test)
           "cc -shared -fPIC $D/store.c -o $D/store.so $(" PKG_CONFIG "fallacy) && "
           "echo '{\"plugins\": [\"./store.so\"], \"nodes\": [{\"kind\": \"store\"}]}' >$D/s.json");
     EXPECT_EXIT(1, "hunt $D/s.json --trust --jobs 1 --findings 1 --budget 400000 --out $D/found",
-                "linearizable violated");
+                "linearizable violated", "/found --trust\n");
     EXPECT_EXIT(1, "sweep $D/found --trust --jobs 1 --set seed=500", "failed ");
     EXPECT_EXIT(0, "run $D/found/shrunk/*.json --trust", "violated");
     shell("sed -i '/The bug/d' $D/store.c && "
