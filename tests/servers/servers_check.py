@@ -411,6 +411,12 @@ def long_a_deposed_etcd_leader_renews_a_lease():
     run(ROOT / "scenarios/servers/etcd_deposed_leader_renews.json")
 
 
+def long_a_former_etcd_leader_revokes_renewed_leases():
+    need("etcd", "3.6.17")
+    file = ROOT / "scenarios/servers/etcd_follower_revokes_leases.json"
+    assert "leases_last violated" in fallacy("sweep", file, "--trust", "--jobs", 1, code=1)
+
+
 def long_etcd_never_serves_after_a_kill_in_its_first_start():
     need("etcd", "3.6.17")
     file = ROOT / "scenarios/servers/etcd_killed_in_first_start.json"
