@@ -28,6 +28,7 @@ cli_sources = files(
   'help.c',
   'hunt/declaration.c',
   'hunt/draw.c',
+  'hunt/draw_clients.c',
   'hunt/draw_faults.c',
   'hunt/draw_values.c',
   'hunt/hunt_command.c',

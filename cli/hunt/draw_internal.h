@@ -1,5 +1,5 @@
-/* What the parts of a draw share: draw.c chooses the nodes, machines and clients, draw_faults.c the
- * faults, and draw_values.c the numbers and selectors in them. */
+/* What the parts of a draw share: draw.c chooses the nodes and machines, draw_clients.c the
+ * clients, draw_faults.c the faults, and draw_values.c the numbers and selectors in them. */
 #ifndef CLI_HUNT_DRAW_INTERNAL_H
 #define CLI_HUNT_DRAW_INTERNAL_H
 
@@ -46,6 +46,12 @@ uint64_t draw_on_log_scale(struct draw *d, uint64_t low, uint64_t high);
 cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role);
 /* A copy of a template, with a value for each placeholder. */
 cJSON *draw_fill(struct draw *d, uint32_t group, const cJSON *template);
+
+/* The group that gets drawn clients; SIM_NOBODY: none. */
+uint32_t draw_asked(struct draw *d);
+/* Do the `clients` and `operations` of a variant suit the group's clients? */
+bool draw_clients_fit(const struct draw *d, uint32_t group, const cJSON *variant);
+void draw_clients(struct draw *d, bool calm);
 
 /* Add the faults. This may change the duration, and settle_ns. */
 void draw_faults(struct draw *d);

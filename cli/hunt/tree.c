@@ -91,6 +91,19 @@ void tree_merge(cJSON *object, const cJSON *other)
     }
 }
 
+bool tree_agrees(const cJSON *fixed, const cJSON *wanted)
+{
+    if (!fixed || !wanted || !cJSON_IsObject(wanted)) {
+        return !fixed || !wanted || cJSON_Compare(fixed, wanted, true);
+    }
+    for (const cJSON *member = wanted->child; member; member = member->next) {
+        if (!tree_agrees(tree_get(fixed, member->string), member)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 cJSON *tree_pick(struct sim_rng *rng, const cJSON *array)
 {
     const int count = cJSON_GetArraySize(array);

@@ -26,6 +26,9 @@ void tree_set_seed(cJSON *scenario, uint64_t seed);
 /* Give `object` a copy of each part of `other` that it lacks. `other` may be NULL. */
 void tree_merge(cJSON *object, const cJSON *other);
 
+/* Is no value of `wanted` different in `fixed`? Either may be NULL. */
+bool tree_agrees(const cJSON *fixed, const cJSON *wanted);
+
 /* A random element of an array; NULL if it has none. */
 cJSON *tree_pick(struct sim_rng *rng, const cJSON *array);
 /* The time with two significant digits, rounded down. */
