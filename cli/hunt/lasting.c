@@ -111,12 +111,14 @@ static uint64_t price(const struct sample *sample)
     return sample->hits ? sample->cost / sample->hits : UINT64_MAX / 4;
 }
 
-/* Take ownership of a scenario, and keep it if it is better. A smaller one may be a little worse.
+/* Take ownership of a scenario, and keep it if it is better. A smaller one may be a little worse,
+ * or twice as dear while failures stay cheap: else noise keeps faults that the bug does not need.
  */
 static bool try_tree(struct climb *c, cJSON *tree, bool smaller, uint64_t cost_max)
 {
     struct sample sample = {0};
-    const uint64_t limit = price(&c->of_best) + (smaller ? price(&c->of_best) / 4 : 0);
+    const uint64_t best = price(&c->of_best);
+    const uint64_t limit = best + (!smaller ? 0 : best <= PRICE_ENOUGH ? best : best / 4);
     const uint64_t step = limit < cost_max / 2 ? 2 * limit : cost_max;
     /* Stop as soon as it lags behind. */
     for (uint64_t runs = UINT64_MAX; sample.hits < HITS_ENOUGH && sample.cost < cost_max &&
@@ -421,7 +423,9 @@ static void demand_situation(cJSON *test, const char *check, const struct sample
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         char name[64] = "";
         char share[32] = "";
-        if (sample->faults[kind] * 4 >= sample->runs) {
+        /* Without its disks a correct system may halt, and later faults then find no leader. */
+        const bool expected = kind == SIM_FAULT_WIPE || sample->faults[SIM_FAULT_WIPE] == 0;
+        if (expected && sample->faults[kind] * 4 >= sample->runs) {
             SIM_APPEND(name, "faults_%s", sim_fault_kind_name(kind));
             SIM_APPEND(share, ">= %" PRIu64 "%%", sample->faults[kind] * 25 / sample->runs);
             demand(test, name, ">= 1", share);

@@ -65,6 +65,19 @@ Test(hunt, saves_a_test_that_passes_if_the_fix_makes_its_check_rare)
     EXPECT_EXIT(1, "sweep $D/out --set 'faults=[]'", "vacuous ", "UNMET: faults_command");
 }
 
+Test(hunt, saves_a_test_that_passes_if_the_fixed_system_halts)
+{
+    write_system(
+        "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"5s\", \"nodes\": [{\"kind\": \"raft\", "
+        "\"name\": \"n\", \"count\": 3, \"bugs\": [\"R44_empty_disk_votes\"]}], \"checks\": "
+        "[\"election_safety\"], \"administrators\": [\"a\"], \"faults\": [{\"at\": \"1ms\", "
+        "\"admin\": {\"by\": \"a\", \"of\": \"n\", \"set\": {\"initial_cluster_state\": "
+        "\"existing\"}}}, {\"at\": \"1s\", \"wipe\": \"n\", \"for\": \"100ms\"}]}");
+    EXPECT_EXIT(0, "shrink $D/s.json --seed 1 --test --budget 400000 --out $D/t.json");
+    shell("grep -q faults_wipe $D/t.json && ! grep -q faults_admin $D/t.json");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
+}
+
 Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
