@@ -229,7 +229,7 @@ Test(hunt, warns_of_a_timeout_that_is_too_short_for_the_stated_disks)
 {
     write_system(
         "{\"nodes\": [{\"kind\": \"raft\", \"host\": {\"disk\": {\"sync\": \"200ms\"}}}]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..1 --budget 0",
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..20 --budget 0",
                 "election_timeout may be too short");
 }
 
@@ -451,7 +451,9 @@ Test(hunt, names_a_seed_that_runs_away)
     EXPECT_EXIT(0, "hunt $D/s.json " QUICK "--seeds 1..40 --set max_events=10000",
                 "cut short. The first is", "/out/cut_short/");
     EXPECT_EXIT(1, "run $D/out/cut_short/*.json", "the limit is 10000");
-    EXPECT_EXIT(2, "hunt $D/s.json " QUICK "--seeds 1..1 --set max_events=30000",
+    EXPECT_EXIT(2,
+                "hunt $D/s.json " QUICK "--set max_events=10000 --seeds $(basename "
+                                        "$D/out/cut_short/*.json .json | sed 's/.*/&..&/')",
                 "no seed ran to its end");
 }
 
