@@ -32,6 +32,8 @@ struct sample {
     uint64_t tested;                       /* Runs in which the check held at least once, */
     uint64_t served;                       /* that served an operation, */
     uint64_t faults[SIM_FAULT_KIND_COUNT]; /* and that had each kind of fault. */
+    bool tied[SIM_FAULT_KIND_COUNT];       /* A fault of this kind waits for a call, */
+    bool rare[SIM_FAULT_KIND_COUNT];       /* which a correct system may never make. */
 };
 
 struct climb {
@@ -64,6 +66,11 @@ static void count_run(struct climb *c, const struct sim_world *world, struct sam
     sim_world_metrics(world, &metrics);
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
         sample->faults[kind] += metrics.faults_of_kind[kind] > 0;
+    }
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *f = &plan->faults[i];
+        sample->tied[f->kind] |= f->tie.present;
+        sample->rare[f->kind] |= f->tie.present && f->tie.call == SIM_CALL_TRUNCATE;
     }
     sample->varies |= sample->runs > 0 && sample->events != sim_world_events(world);
     sample->events = sim_world_events(world);
@@ -425,10 +432,10 @@ static void demand_situation(cJSON *test, const char *check, const struct sample
         char share[32] = "";
         /* Without its disks a correct system may halt, and later faults then find no leader. */
         const bool expected = kind == SIM_FAULT_WIPE || sample->faults[SIM_FAULT_WIPE] == 0;
-        if (expected && sample->faults[kind] * 4 >= sample->runs) {
+        if (expected && !sample->rare[kind] && sample->faults[kind] * 4 >= sample->runs) {
             SIM_APPEND(name, "faults_%s", sim_fault_kind_name(kind));
             SIM_APPEND(share, ">= %" PRIu64 "%%", sample->faults[kind] * 25 / sample->runs);
-            demand(test, name, ">= 1", share);
+            demand(test, name, ">= 1", sample->tied[kind] ? "> 0%" : share);
         }
     }
 }

@@ -78,6 +78,14 @@ Test(hunt, saves_a_test_that_passes_if_the_fixed_system_halts)
     EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
 }
 
+Test(hunt, saves_a_test_that_passes_if_only_the_bug_makes_a_call)
+{
+    EXPECT_EXIT(
+        0, "shrink tests/raft/only_the_bug_truncates.json --test --budget 2000000 --out $D/t.json");
+    shell("grep -q truncate $D/t.json && grep -q faults_command $D/t.json");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
+}
+
 Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
@@ -453,7 +461,7 @@ Test(hunt, names_a_seed_that_runs_away)
     EXPECT_EXIT(1, "run $D/out/cut_short/*.json", "the limit is 10000");
     EXPECT_EXIT(2,
                 "hunt $D/s.json " QUICK "--set max_events=10000 --seeds $(basename "
-                                        "$D/out/cut_short/*.json .json | sed 's/.*/&..&/')",
+                "$D/out/cut_short/*.json .json | sed 's/.*/&..&/')",
                 "no seed ran to its end");
 }
 
