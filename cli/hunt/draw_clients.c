@@ -13,12 +13,12 @@ static cJSON *stated_workload(const struct draw *d, uint32_t g, uint32_t number)
 static bool is_used(const struct sim_plan *plan, uint32_t g, uint32_t function)
 {
     bool used = false;
-    for (const struct sim_workload *w = plan->workloads; w < plan->workloads + plan->workload_count;
-         w++) {
+    for (uint32_t i = 0; i < plan->workload_count; i++) {
+        const struct sim_workload *w = &plan->workloads[i];
         used |= w->target_group == g && !w->scripted && w->weight[function] > 0;
     }
-    for (const struct sim_script_step *s = plan->script; s < plan->script + plan->script_count;
-         s++) {
+    for (uint32_t i = 0; i < plan->script_count; i++) {
+        const struct sim_script_step *s = &plan->script[i];
         used |= s->function == function &&
                 plan->workloads[plan->nodes[s->client].group].target_group == g;
     }

@@ -281,7 +281,9 @@ bool shrink_concrete(struct shrink *s)
     struct sim_fault *faults = malloc((count ? count : 1) * sizeof *faults);
     bool good = faults != NULL;
     if (good) {
-        memcpy(faults, drawn, count * sizeof *faults);
+        for (size_t i = 0; i < count; i++) {
+            faults[i] = drawn[i];
+        }
         good = collect(&list, &watch, faults, (uint32_t)count) &&
                list.count <= count + REPEATS_MAX && shrink_copy(s, &candidate);
     }
