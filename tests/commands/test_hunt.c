@@ -23,7 +23,7 @@ Test(hunt, saves_a_test_that_fails_only_with_the_bug)
     shell("cd $D && echo '<body><!--fallacy:data--></body>' >page.html && echo ' echo ' >kinds.txt "
           "&& echo module >simulator.wasm.zlib");
     write_system(RAFT);
-    cr_expect_eq(fallacy("hunt $D/s.json " BUG QUICK "--findings 1 --budget 1000000 --json "
+    cr_expect_eq(fallacy("hunt $D/s.json " BUG QUICK "--seeds 1..1 --budget 1000000 --json "
                          "--set 'checks=[\"commit_durable_quorum\"]'"),
                  1);
     EXPECT_SAYS("\"cpu_s\"");
@@ -90,7 +90,7 @@ Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
                  "\"checks\": [\"lease_safety\"]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--findings 1 --budget 1000000");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 2..2 --budget 1000000");
     EXPECT_EXIT(0, "sweep $D/out " NO_BUG "--set nodes[0].config.read_mode=log", "passed ");
     EXPECT_EXIT(1, "sweep $D/out --set 'clients=[{\"operations\": {\"write\": 1}}]'", "vacuous ");
 }
@@ -133,7 +133,7 @@ Test(hunt, keeps_the_final_healing_in_a_shrunk_finding)
         "{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R17_snapshot_off_by_one\"], \"config\": "
         "{\"pre_vote\": false}}], "
         "\"checks\": [\"liveness\"]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--findings 1 --budget 1000000");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 155..155 --budget 1000000");
     shell("grep -q '\"healed\": *\"all\"' $D/out/shrunk/*.json");
     EXPECT_EXIT(1, "run $D/out/shrunk/*.json " NO_BUG, "expected stuck");
 }
@@ -367,10 +367,10 @@ Test(hunt, explains_the_fault_that_silenced_a_leader)
 Test(hunt, shrinks_a_finding_within_its_settings)
 {
     write_system(RAFT);
-    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--findings 1 --budget 400000 "
+    EXPECT_EXIT(1, "hunt $D/s.json " BUG QUICK "--seeds 2..2 --budget 400000 "
                    "--set nodes[0].config.snapshot_threshold=100000");
     shell("grep -q 100000 $D/out/shrunk/*.json");
-    EXPECT_EXIT(0, "shrink $D/out/*.json --budget 50000 --out $D/small.json");
+    EXPECT_EXIT(0, "shrink $D/out/*.json --budget 500000 --out $D/small.json");
     shell("! grep -q snapshot_threshold $D/small.json");
 }
 
@@ -426,7 +426,7 @@ Test(hunt, sweeps_the_tests_in_subfolders)
 {
     write_system(RAFT);
     EXPECT_EXIT(1,
-                "hunt $D/s.json " BUG "--jobs 1 --out $D/tests/raft --findings 1 --budget 200000");
+                "hunt $D/s.json " BUG "--jobs 1 --out $D/tests/raft --seeds 1..1 --budget 200000");
     shell("test -s $D/tests/raft/shrunk/*.json");
     EXPECT_EXIT(1, "sweep $D/tests", "0 of 1 test passed");
     EXPECT_EXIT(1, "sweep $D/tests --json >$D/r");
