@@ -1,8 +1,8 @@
 #include "cli/hunt/declaration.h"
 
+#include "cli/hunt/draw.h"
 #include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
-#include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 
 #define WRONG "the kind %s has an error in its declaration for hunts: "
@@ -65,16 +65,10 @@ static bool member_is_right(const char *kind, const cJSON *member)
     return errors_add(WRONG "there is no key \"%s\"", kind, member->string);
 }
 
-/* draw_values.c gives them their values. */
 static bool placeholders_are_known(const char *kind, const cJSON *value)
 {
-    static const char known[] =
-        "$leader $follower $followers $any $group $one $who $used $peers $time "
-        "$long $short $delay $lag $spread $step $share $drift $rate ";
     const char *text = cJSON_GetStringValue(value);
-    char word[64] = "";
-    SIM_APPEND(word, "%s ", text ? text : "");
-    if (word[0] == '$' && !strstr(known, word)) {
+    if (text && text[0] == '$' && !hunt_is_placeholder(text)) {
         return errors_add(WRONG "there is no placeholder \"%s\"", kind, text);
     }
     const cJSON *inner = value->child;
@@ -90,12 +84,10 @@ static bool has_setting(const struct sim_node_kind *kind, const char *name)
            errors_add(WRONG "there is no setting \"%s\"", kind->name, name);
 }
 
-/* Sets `checks` if the part, or a variant in it, names any. */
 static bool part_is_right(const struct sim_node_kind *kind, const cJSON *part,
-                          const cJSON *families, bool *checks)
+                          const cJSON *families)
 {
     const cJSON *item;
-    *checks |= tree_get(part, "checks") || tree_get(part, "safe_checks");
     cJSON_ArrayForEach(item, part)
     {
         if (!member_is_right(kind->name, item) || !placeholders_are_known(kind->name, item)) {
@@ -121,7 +113,7 @@ static bool part_is_right(const struct sim_node_kind *kind, const cJSON *part,
             if (tree_get(variant, "timeout_setting")) {
                 return errors_add(WRONG "a variant cannot have \"timeout_setting\"", kind->name);
             }
-            if (!part_is_right(kind, variant, families, checks)) {
+            if (!part_is_right(kind, variant, families)) {
                 return false;
             }
         }
@@ -129,15 +121,14 @@ static bool part_is_right(const struct sim_node_kind *kind, const cJSON *part,
     return has_setting(kind, tree_text(part, "timeout_setting"));
 }
 
-bool declaration_names_check(const cJSON *part, const char *name)
+bool declaration_lists(const cJSON *part, const char *key, const char *name)
 {
     const cJSON *option;
-    bool found = tree_lists(tree_get(part, "checks"), name) ||
-                 tree_lists(tree_get(part, "safe_checks"), name);
+    bool found = name ? tree_lists(tree_get(part, key), name) : tree_get(part, key) != NULL;
     cJSON_ArrayForEach(option, tree_get(part, "options"))
     {
         for (const cJSON *variant = option->child; variant; variant = variant->next) {
-            found |= declaration_names_check(variant, name);
+            found |= declaration_lists(variant, key, name);
         }
     }
     return found;
@@ -147,13 +138,13 @@ cJSON *declaration_load(const struct sim_node_kind *kind, const cJSON *families)
 {
     const char *otherwise = kind->consensus ? cautious_log : cautious;
     cJSON *declared = cJSON_Parse(kind->hunting ? kind->hunting : otherwise);
-    bool checks = false;
-    if (!(cJSON_IsObject(declared) ? part_is_right(kind, declared, families, &checks)
+    if (!(cJSON_IsObject(declared) ? part_is_right(kind, declared, families)
                                    : errors_add(WRONG "expected a JSON object", kind->name))) {
         cJSON_Delete(declared);
         return NULL;
     }
-    if (!checks) {
+    if (!declaration_lists(declared, "checks", NULL) &&
+        !declaration_lists(declared, "safe_checks", NULL)) {
         (void)cJSON_AddItemToArray(tree_array(declared, "safe_checks"), cJSON_CreateString("all"));
     }
     return declared;

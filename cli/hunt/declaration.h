@@ -13,7 +13,8 @@
  * as keys. NULL, after a message, if the declaration is malformed. */
 cJSON *declaration_load(const struct sim_node_kind *kind, const cJSON *families);
 
-/* Does the part, or a variant in it, list the check? */
-bool declaration_names_check(const cJSON *part, const char *name);
+/* Does the part, or a variant in it, list the name under the key? Without a name: has it the key?
+ */
+bool declaration_lists(const cJSON *part, const char *key, const char *name);
 
 #endif

@@ -33,4 +33,7 @@ uint64_t hunt_timeout(const struct hunt_system *system, uint32_t group, uint64_t
 /* The scenario of a seed, for cJSON_Delete(). A calm one has no drawn faults. */
 cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm);
 
+/* Is it a word such as "$leader", which a draw replaces with a value? */
+bool hunt_is_placeholder(const char *word);
+
 #endif

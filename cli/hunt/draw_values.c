@@ -43,6 +43,14 @@ cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role)
     return cJSON_CreateString(text);
 }
 
+/* ---- Placeholders ---------------------------------------------------------------------------- */
+
+struct placeholder {
+    const char *word;
+    cJSON *(*value)(struct draw *d, uint32_t group, const struct placeholder *p);
+    int low, high; /* A time lies between these powers of two times the group's timeout. */
+};
+
 /* A random group that this one's settings name; without one, the group itself. */
 static uint32_t used_group(struct draw *d, uint32_t group)
 {
@@ -57,69 +65,146 @@ static uint32_t used_group(struct draw *d, uint32_t group)
     return chosen;
 }
 
-static cJSON *nodes_for(struct draw *d, uint32_t group, const char *word)
+static cJSON *named_role(struct draw *d, uint32_t group, const struct placeholder *p)
 {
-    static const char *const who[] = {"leader", "leader",   "follower",  "any", "any",
-                                      "leader", "minority", "followers", NULL};
-    static const char *const peers[] = {"leader", "follower", "any", NULL, NULL};
-    if (strcmp(word, "peers") == 0) {
-        if (sim_plan_group_kind(d->plan, group)->generates_load || draw_percent(d, 30)) {
-            group = used_group(d, group);
-        } else if (draw_percent(d, 20)) {
-            group = sim_rng_u32(&d->rng) % d->plan->group_count;
-        }
-        return draw_selector(d, group, peers[sim_rng_between(&d->rng, 0, COUNT_OF(peers) - 1)]);
-    }
-    if (strcmp(word, "who") == 0 || strcmp(word, "one") == 0) {
-        const size_t last = word[0] == 'w' ? COUNT_OF(who) - 1 : 4;
-        return draw_selector(d, group, who[sim_rng_between(&d->rng, 0, last)]);
-    }
-    if (strcmp(word, "used") == 0) {
-        return draw_selector(d, used_group(d, group), NULL);
-    }
-    return draw_selector(d, group, strcmp(word, "group") == 0 ? NULL : word);
+    return draw_selector(d, group, p->word + 1);
 }
 
-static cJSON *value_for(struct draw *d, uint32_t group, const char *word)
+static cJSON *whole_group(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return draw_selector(d, group, NULL);
+}
+
+static cJSON *whole_used_group(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return draw_selector(d, used_group(d, group), NULL);
+}
+
+/* The first five select one node. */
+static const char *const roles[] = {"leader", "leader",   "follower",  "any", "any",
+                                    "leader", "minority", "followers", NULL};
+
+static cJSON *one_node(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return draw_selector(d, group, roles[sim_rng_between(&d->rng, 0, 4)]);
+}
+
+static cJSON *some_nodes(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return draw_selector(d, group, roles[sim_rng_between(&d->rng, 0, COUNT_OF(roles) - 1)]);
+}
+
+static cJSON *some_peers(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    static const char *const peers[] = {"leader", "follower", "any", NULL, NULL};
+    if (sim_plan_group_kind(d->plan, group)->generates_load || draw_percent(d, 30)) {
+        group = used_group(d, group);
+    } else if (draw_percent(d, 20)) {
+        group = sim_rng_u32(&d->rng) % d->plan->group_count;
+    }
+    return draw_selector(d, group, peers[sim_rng_between(&d->rng, 0, COUNT_OF(peers) - 1)]);
+}
+
+static uint64_t doubled(uint64_t value, int times)
+{
+    return times < 0 ? value >> -times : value << times;
+}
+
+static uint64_t time_of(struct draw *d, uint32_t group, const struct placeholder *p)
 {
     const uint64_t t = d->timeouts_ns[group];
+    return draw_on_log_scale(d, doubled(t, p->low), doubled(t, p->high));
+}
+
+static cJSON *a_time(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return cJSON_CreateString(units_format(time_of(d, group, p), UNITS_DURATION).text);
+}
+
+static cJSON *mostly_near_timeout(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    static const struct placeholder near = {.low = -1, .high = 3};
+    return a_time(d, group, draw_percent(d, 65) ? &near : p);
+}
+
+static cJSON *up_to_a_time(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    return tree_range(0, time_of(d, group, p));
+}
+
+static cJSON *a_signed_time(struct draw *d, uint32_t group, const struct placeholder *p)
+{
     char text[64] = "";
-    uint64_t time_ns = 0;
-    if (strcmp(word, "time") == 0) {
-        time_ns = draw_percent(d, 65) ? draw_on_log_scale(d, t / 2, 8 * t)
-                                      : draw_on_log_scale(d, t / 64, 32 * t);
-    } else if (strcmp(word, "long") == 0) {
-        time_ns = draw_on_log_scale(d, 4 * t, 32 * t);
-    } else if (strcmp(word, "delay") == 0) {
-        time_ns = draw_on_log_scale(d, t / 8, 4 * t);
-    } else if (strcmp(word, "lag") == 0) {
-        time_ns = draw_on_log_scale(d, t / 64, t / 8);
-    } else if (strcmp(word, "short") == 0) {
-        time_ns = draw_on_log_scale(d, t / 1024, t);
-    } else if (strcmp(word, "spread") == 0) {
-        return tree_range(0, draw_on_log_scale(d, t / 8, 4 * t));
-    } else if (strcmp(word, "step") == 0) {
-        SIM_APPEND(text, "%s", draw_percent(d, 50) ? "-" : "");
-        time_ns = draw_on_log_scale(d, t / 8, 64 * t);
-    } else if (strcmp(word, "share") == 0) {
-        SIM_APPEND(text, "%" PRIu64 "%%", DRAW_ONE_OF(d, 5, 20, 50));
-    } else if (strcmp(word, "drift") == 0) {
-        SIM_APPEND(text, "%s", draw_percent(d, 50) ? "-" : "");
-        SIM_APPEND(text, "%" PRIu64 "%%", DRAW_ONE_OF(d, 1, 10, 20));
-    } else if (strcmp(word, "rate") == 0) {
-        SIM_APPEND(text, "%" PRIu64 "B/s",
-                   draw_on_log_scale(d, 512 * SIM_S / t + 1, 4096 * SIM_S / t));
-    } else {
-        return nodes_for(d, group, word);
-    }
-    SIM_APPEND(text, "%s", time_ns ? units_format(time_ns, UNITS_DURATION).text : "");
+    SIM_APPEND(text, "%s", draw_percent(d, 50) ? "-" : "");
+    SIM_APPEND(text, "%s", units_format(time_of(d, group, p), UNITS_DURATION).text);
     return cJSON_CreateString(text);
+}
+
+static cJSON *a_share(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    char text[32] = "";
+    SIM_APPEND(text, "%" PRIu64 "%%", DRAW_ONE_OF(d, 5, 20, 50));
+    return cJSON_CreateString(text);
+}
+
+static cJSON *a_drift(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    char text[32] = "";
+    SIM_APPEND(text, "%s", draw_percent(d, 50) ? "-" : "");
+    SIM_APPEND(text, "%" PRIu64 "%%", DRAW_ONE_OF(d, 1, 10, 20));
+    return cJSON_CreateString(text);
+}
+
+static cJSON *a_rate(struct draw *d, uint32_t group, const struct placeholder *p)
+{
+    const uint64_t t = d->timeouts_ns[group];
+    char text[32] = "";
+    SIM_APPEND(text, "%" PRIu64 "B/s", draw_on_log_scale(d, 512 * SIM_S / t + 1, 4096 * SIM_S / t));
+    return cJSON_CreateString(text);
+}
+
+static const struct placeholder placeholders[] = {
+    {.word = "$leader", named_role},
+    {.word = "$follower", named_role},
+    {.word = "$followers", named_role},
+    {.word = "$any", named_role},
+    {.word = "$group", whole_group},
+    {.word = "$used", whole_used_group},
+    {.word = "$one", one_node},
+    {.word = "$who", some_nodes},
+    {.word = "$peers", some_peers},
+    {.word = "$time", mostly_near_timeout, -6, 5},
+    {.word = "$long", a_time, 2, 5},
+    {.word = "$delay", a_time, -3, 2},
+    {.word = "$lag", a_time, -6, -3},
+    {.word = "$short", a_time, -10, 0},
+    {.word = "$spread", up_to_a_time, -3, 2},
+    {.word = "$step", a_signed_time, -3, 6},
+    {.word = "$share", a_share},
+    {.word = "$drift", a_drift},
+    {.word = "$rate", a_rate},
+};
+
+static const struct placeholder *placeholder_named(const char *word)
+{
+    for (size_t i = 0; word && word[0] == '$' && i < COUNT_OF(placeholders); i++) {
+        if (strcmp(word, placeholders[i].word) == 0) {
+            return &placeholders[i];
+        }
+    }
+    return NULL;
+}
+
+bool hunt_is_placeholder(const char *word)
+{
+    return placeholder_named(word) != NULL;
 }
 
 cJSON *draw_fill(struct draw *d, uint32_t group, const cJSON *template)
 {
-    if (cJSON_IsString(template) && template->valuestring[0] == '$') {
-        return value_for(d, group, template->valuestring + 1);
+    const struct placeholder *p = placeholder_named(cJSON_GetStringValue(template));
+    if (p) {
+        return p->value(d, group, p);
     }
     cJSON *copy = cJSON_Duplicate(template, false);
     for (const cJSON *inner = template ? template->child : NULL; inner; inner = inner->next) {

@@ -35,9 +35,12 @@ static bool is_declared(const struct hunt_system *system, uint32_t group, uint32
         check < SIM_CHECK_COUNT ||
         (check >= SIM_CHECKS_OF_KIND &&
          check - SIM_CHECKS_OF_KIND < sim_plan_group_kind(plan, group)->check_count);
-    return exists && !tree_get(system->tree, "checks") &&
-           declaration_names_check(system->declared[group],
-                                   sim_check_info(plan, group, check).name);
+    if (!exists || tree_get(system->tree, "checks")) {
+        return false;
+    }
+    const char *name = sim_check_info(plan, group, check).name;
+    return declaration_lists(system->declared[group], "checks", name) ||
+           declaration_lists(system->declared[group], "safe_checks", name);
 }
 
 /* "faults" and "checks" map names to numbers of seeds; the keys with "never" are lists. */

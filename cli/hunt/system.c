@@ -262,19 +262,13 @@ static uint64_t round_trip(const struct sim_plan *plan)
 /* Does `expect` name a check that the part, or a variant in it, promises only in safe runs? */
 static bool expects_safe_check(const cJSON *expect, const cJSON *part)
 {
-    const cJSON *safe = tree_get(part, "safe_checks");
     const cJSON *item;
     bool found = false;
     cJSON_ArrayForEach(item, expect)
     {
         const char *dot = strrchr(item->string, '.');
-        found |= tree_lists(safe, "all") || tree_lists(safe, dot ? dot + 1 : item->string);
-    }
-    cJSON_ArrayForEach(item, tree_get(part, "options"))
-    {
-        for (const cJSON *variant = item->child; variant; variant = variant->next) {
-            found |= expects_safe_check(expect, variant);
-        }
+        found |= declaration_lists(part, "safe_checks", "all") ||
+                 declaration_lists(part, "safe_checks", dot ? dot + 1 : item->string);
     }
     return found;
 }
