@@ -118,7 +118,7 @@ static struct hunt_outcome run_seed(const struct hunt_system *system, struct run
     } else {
         count_run(world, tally, &o);
         judge(world, &o);
-        o.hung = o.crashed && wall_ns >= 2 * SIM_S && sim_plan_takes_snapshots(&scenario.plan);
+        o.hung = runner->hung;
     }
     runner_forget(runner);
     scenario_release(&scenario);

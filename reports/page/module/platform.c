@@ -42,7 +42,7 @@ void guard_install(void)
 }
 
 /* A trap leaves the stack pointer where it was. Returning from this function restores it. */
-__attribute__((noinline)) enum sim_stop guard_run(guard_run_fn run, const struct runner *runner,
+__attribute__((noinline)) enum sim_stop guard_run(guard_run_fn run, struct runner *runner,
                                                   struct sim_world *world, uint64_t until_ns)
 {
     struct call call = {run, runner, world, until_ns};

@@ -112,7 +112,7 @@ static const char *signal_words(int number)
     }
 }
 
-enum sim_stop guard_run(guard_run_fn run, const struct runner *runner, struct sim_world *world,
+enum sim_stop guard_run(guard_run_fn run, struct runner *runner, struct sim_world *world,
                         uint64_t until_ns)
 {
     struct sim_world *const volatile kept = world; /* A jump may change registers. */
@@ -128,6 +128,7 @@ enum sim_stop guard_run(guard_run_fn run, const struct runner *runner, struct si
     if (!why[0]) {
         (void)snprintf(why, sizeof why, "its code raised %s", signal_words(number));
     }
+    runner->hung = number == SIGVTALRM;
     sim_world_fail(kept, why);
     return SIM_STOP_FAILED;
 }

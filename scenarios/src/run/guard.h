@@ -15,7 +15,7 @@ void guard_install(void);
 
 /* Call `run` with the other arguments. If a node fails, this calls sim_world_fail() and returns
  * SIM_STOP_FAILED. */
-enum sim_stop guard_run(guard_run_fn run, const struct runner *runner, struct sim_world *world,
+enum sim_stop guard_run(guard_run_fn run, struct runner *runner, struct sim_world *world,
                         uint64_t until_ns);
 
 #endif

@@ -34,6 +34,7 @@ static void close_world(struct runner *runner)
         sim_world_close(runner->world);
     }
     runner->world = NULL;
+    runner->hung = false;
 }
 
 void runner_forget(struct runner *runner)

@@ -17,6 +17,7 @@ struct runner {
     bool shown;                        /* On a terminal, show the progress of a run. */
     bool keeps_history;      /* The caller reads all of it; else a long run discards old rows. */
     struct sim_world *world; /* Of the last run. */
+    bool hung;               /* That run ended because a node did not return from an event. */
     char problem[SIM_DETAIL_MAX]; /* No memory, or virtual time does not advance; "" if all is well.
                                    */
 };
