@@ -111,6 +111,7 @@ Test(hunt, raft_passes_its_own_findings)
                 "match_honest");
     EXPECT_EXIT(0, "sweep tests/raft/killed_after_failed_sync.json --seeds 1..3 --jobs 1");
     EXPECT_EXIT(0, "sweep tests/raft/torn_during_repair.json --seeds 1..40 --jobs 1");
+    EXPECT_EXIT(0, "run tests/raft/vote_in_one_copy.json");
     EXPECT_EXIT(0, "run tests/raft/write_error_at_boot.json", "n1 halts");
     EXPECT_EXIT(0, "run tests/raft/readded_during_snapshot.json");
     EXPECT_EXIT(0, "run tests/raft/killed_at_start_with_corrupt_entry.json");

@@ -97,7 +97,8 @@ void raft_hard_write(struct raft *r, struct sim_env *env)
     }
 }
 
-static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t position)
+static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t position,
+                                  uint8_t copy[HARD_BYTES])
 {
     uint32_t size_bytes = 0;
     const uint8_t *record = NULL;
@@ -106,6 +107,7 @@ static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t 
     }
     const enum raft_record state = raft_record_check(record, size_bytes, HARD_BYTES, HARD_SALT);
     if (state == RAFT_RECORD_GOOD) {
+        memcpy(copy, record, HARD_BYTES);
         const uint64_t term = sim_get64(record);
         const uint64_t vote = sim_get64(record + 8);
         /* Within a term, a vote only changes from none to a node. */
@@ -122,10 +124,14 @@ static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t 
 bool raft_hard_recover(struct raft *r, struct sim_env *env)
 {
     r->vote = SIM_NOBODY;
-    const enum raft_record first = read_hard(r, env, 0);
-    const enum raft_record second = read_hard(r, env, 1);
+    uint8_t copies[2][HARD_BYTES] = {0};
+    const enum raft_record first = read_hard(r, env, 0, copies[0]);
+    const enum raft_record second = read_hard(r, env, 1, copies[1]);
     r->promise_end_ns = sim_add_sat(sim_monotonic_ns(env), r->promise_ns);
-    if (first == RAFT_RECORD_GOOD && second == RAFT_RECORD_GOOD) {
+    /* A crash may keep the write of only one copy. A vote must not rest on that copy alone, because
+     * the next write can tear it. */
+    if (first == RAFT_RECORD_GOOD && second == RAFT_RECORD_GOOD &&
+        memcmp(copies[0], copies[1], HARD_BYTES) == 0) {
         return true;
     }
     /* Both are lost: the first write never became durable, so nothing was ever promised. In any
