@@ -462,7 +462,18 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
                            : "After other changes, the test may miss the bug.");
     tree_set(test, "why", cJSON_CreateString(text));
     tree_set(test, "seeds", cJSON_CreateNumber((double)l->seeds));
-    demand_situation(test, l->check, sample);
+}
+
+/* A bug that strikes at once ends its runs before anything else happens. Such a test would demand
+ * nothing, so a few runs go on to their end. */
+static void demand_service(struct climb *c)
+{
+    struct sample whole = {0};
+    c->runner.hunted = NULL;
+    measure(c, c->best, HITS_ENOUGH, c->lasting->budget / 16, &whole);
+    if (whole.runs > 0 && whole.served == whole.runs) {
+        demand(c->best, "operations_ok", ">= 1", "> 0%");
+    }
 }
 
 void lasting_make(struct lasting *lasting, const cJSON *starts)
@@ -489,6 +500,10 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
             improve(&c, lasting->budget / 4 * 3);
         }
         measure(&c, c.best, HITS_FINAL, lasting->budget / 4, &final);
+        demand_situation(c.best, lasting->check, &final);
+        if (final.runs > 0 && !tree_get(c.best, "expect_over_seeds")) {
+            demand_service(&c);
+        }
         runner_release(&c.runner);
         progress_end();
     }

@@ -57,12 +57,24 @@ Test(hunt, saves_a_test_that_passes_if_only_the_bug_tests_its_check)
 
 Test(hunt, saves_a_test_that_passes_if_the_fix_makes_its_check_rare)
 {
+    EXPECT_EXIT(
+        0,
+        "shrink tests/raft/fix_makes_the_check_rare.json --test --budget 4000000 --out $D/t.json",
+        "config_safety");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
+    EXPECT_EXIT(1, "sweep $D/t.json --set 'faults=[]'", "vacuous ", "UNMET: faults_command");
+}
+
+Test(hunt, saves_a_test_that_can_be_vacuous_even_if_its_bug_strikes_at_once)
+{
     write_system(
-        "{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R02_change_before_own_commit\"]}]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 7000009..7000009 --budget 4000000",
-                "config_safety");
-    EXPECT_EXIT(0, "sweep $D/out " NO_BUG, "1 of 1 test passed");
-    EXPECT_EXIT(1, "sweep $D/out --set 'faults=[]'", "vacuous ", "UNMET: faults_command");
+        "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"3s\", \"nodes\": [{\"kind\": \"raft\", "
+        "\"name\": \"n\", \"count\": 3}], \"clients\": [{\"start\": \"1s\"}], \"checks\": "
+        "[\"commit_durable_quorum\"]}");
+    EXPECT_EXIT(0, "shrink $D/s.json " BUG "--seed 1 --test --budget 400000 --out $D/t.json");
+    EXPECT_EXIT(0, "sweep $D/t.json " NO_BUG, "1 of 1 test passed");
+    EXPECT_EXIT(1, "sweep $D/t.json --set 'clients=[]' " NO_BUG, "vacuous ",
+                "UNMET: operations_ok");
 }
 
 Test(hunt, saves_a_test_that_passes_if_the_fixed_system_halts)
@@ -90,7 +102,7 @@ Test(hunt, saves_a_test_of_reads_that_is_vacuous_without_reads)
 {
     write_system("{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R11_stale_leader_reads\"]}], "
                  "\"checks\": [\"lease_safety\"]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 2..2 --budget 1000000");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..50 --findings 1 --budget 1000000");
     EXPECT_EXIT(0, "sweep $D/out " NO_BUG "--set nodes[0].config.read_mode=log", "passed ");
     EXPECT_EXIT(1, "sweep $D/out --set 'clients=[{\"operations\": {\"write\": 1}}]'", "vacuous ");
 }
@@ -134,7 +146,7 @@ Test(hunt, keeps_the_final_healing_in_a_shrunk_finding)
         "{\"nodes\": [{\"kind\": \"raft\", \"bugs\": [\"R17_snapshot_off_by_one\"], \"config\": "
         "{\"pre_vote\": false}}], "
         "\"checks\": [\"liveness\"]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 155..155 --budget 1000000");
+    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..1000 --findings 1 --budget 1000000");
     shell("grep -q '\"healed\": *\"all\"' $D/out/shrunk/*.json");
     EXPECT_EXIT(1, "run $D/out/shrunk/*.json " NO_BUG, "expected stuck");
 }
