@@ -435,6 +435,17 @@ Test(hunt, ctrl_c_keeps_the_findings)
     EXPECT_EXIT(1, "sweep $D/out", "failed ");
 }
 
+Test(hunt, a_stopped_sweep_counts_no_unfinished_test_as_passed)
+{
+    shell("mkdir $D/t && for test in a:1 b:20000 c:20000; do "
+          "sed \"s/.seed.: 24/\\\"seeds\\\": ${test#*:}/\" tests/raft/vote_in_one_copy.json "
+          ">$D/t/${test%:*}.json; done");
+    shell(
+        "$FALLACY sweep $D/t --jobs 1 --set duration=1min >$D/said & "
+        "for i in $(seq 300); do grep -qs '^passed' $D/said && break; sleep 0.1; done; "
+        "kill -TERM $!; wait $!; test $? = 143 && grep -q 'Stopped: 1 of 3 tests passed' $D/said");
+}
+
 Test(hunt, sweeps_the_tests_in_subfolders)
 {
     write_system(RAFT);
