@@ -330,6 +330,18 @@ static bool draw_outages(struct draw *d)
     return any;
 }
 
+/* Has a real program a variant with faults at set times? Its runs are too slow to waste. */
+static bool has_real_setup(const struct draw *d)
+{
+    bool found = false;
+    DRAW_EACH_PART(d)
+    {
+        found |= part->is_variant && tree_get(part->json, "setup") &&
+                 sim_plan_group_kind(d->plan, part->group)->stopped;
+    }
+    return found;
+}
+
 static void draw_random(struct draw *d)
 {
     struct menu m = {.heals = heals(d)};
@@ -343,7 +355,7 @@ static void draw_random(struct draw *d)
     }
     /* Further faults often stop the system before a variant's own can do harm. */
     bool alone = m.nested && m.every_ns > 0 && draw_percent(d, 60);
-    alone = alone || draw_stops_at_calls(d, &m);
+    alone = alone || (has_real_setup(d) && draw_percent(d, 50)) || draw_stops_at_calls(d, &m);
     const uint64_t repeating = alone ? 0 : DRAW_ONE_OF(d, 0, 1, 2, 2, 3, 3, 4, 5, 7);
     const uint64_t long_ones = alone            ? 0
                                : repeating == 0 ? DRAW_ONE_OF(d, 1, 2)
