@@ -164,6 +164,7 @@ Test(hunt, kafka_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/kafka/processors_write_at_once.json");
     EXPECT_EXIT(0, "run tests/kafka/leader_reads_newer_replicas.json");
     EXPECT_EXIT(0, "run tests/kafka/given_up_batch_arrives_late.json");
+    EXPECT_EXIT(0, "run tests/kafka/duplicate_outlives_its_original.json");
 }
 
 Test(hunt, finds_the_bug_of_a_process)

@@ -299,6 +299,9 @@ static void judge_presence(struct kafka_ledger *l, struct kafka_write *w)
 /* The first copy of a batch counts. A batch that was given up may arrive at any time. */
 static void judge_order(struct kafka_ledger *l, const struct kafka_write *w, uint32_t number)
 {
+    if (w->deleted && w->offset >= 0 && w->offset < kafka_final_log(l, w->partition)->start) {
+        return; /* Retention has deleted that copy. Only a late duplicate is left. */
+    }
     const uint64_t producer = (uint64_t)w->node << 32 | w->client;
     const uint64_t last = kafka_recall(l, KAFKA_KEY_ORDER, w->partition, producer);
     const struct kafka_write *earlier =
