@@ -165,6 +165,7 @@ Test(hunt, kafka_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/kafka/leader_reads_newer_replicas.json");
     EXPECT_EXIT(0, "run tests/kafka/given_up_batch_arrives_late.json");
     EXPECT_EXIT(0, "run tests/kafka/duplicate_outlives_its_original.json");
+    EXPECT_EXIT(0, "run tests/kafka/logs_differ_in_deleted_records.json");
 }
 
 Test(hunt, finds_the_bug_of_a_process)

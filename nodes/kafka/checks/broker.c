@@ -206,7 +206,7 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
     {.name = "high_watermark_safe",
      .summary = "A high watermark lies within its log, covers only records that all of the ISR and "
                 "ELR have, and never decreases on a leader. No replica truncates below it, unless "
-                "an election was unclean.",
+                "an election was unclean, or retention has deleted those records on a leader.",
      .promises = SIM_PROMISE_COMMIT_MONOTONIC,
      .told = kafka_watermark_told},
     {.name = "reads_stable",

@@ -53,6 +53,7 @@ static bool seek(struct cursor *c, int64_t offset)
 /* The check's map has, by partition and node, the high watermark at its election; and under this
  * key whether an election of the partition was unclean. */
 #define UNCLEAN UINT64_MAX
+#define UNCHECKED (UINT64_MAX - 1) /* The key of the result of unchecked_below(). */
 
 /* Could the broker be elected cleanly? Its own metadata counts if it is newer than the leader's. */
 static bool is_electable(const struct kafka_broker *b, const struct kafka_replica *leader)
@@ -88,6 +89,22 @@ static void judge_commit(struct sim_checker *checker, uint32_t node, const struc
     }
 }
 
+/* A leader forgets the epochs of the records that retention deletes. A follower whose log differs
+ * there is cut back only to the leader's start (LeaderEpochFileCache.endOffsetFor), and may later
+ * lead with its own records. Returns the highest such start, after this truncation to `end`. */
+static uint64_t unchecked_below(struct sim_checker *checker, uint32_t partition, uint64_t end)
+{
+    for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
+        const struct kafka_replica *r =
+            replica_of(checker, sim_checker_node(checker, i), partition);
+        if (r && r->role == KAFKA_LEADER && r->log.start == (int64_t)end &&
+            end > sim_checker_get(checker, partition, UNCHECKED)) {
+            sim_checker_put(checker, partition, UNCHECKED, end);
+        }
+    }
+    return sim_checker_get(checker, partition, UNCHECKED);
+}
+
 void kafka_watermark_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
     const uint32_t tell = told->kind == &kafka_broker_kind ? told->tell : KAFKA_BROKER_TELLS;
@@ -107,7 +124,8 @@ void kafka_watermark_told(void *state, struct sim_checker *checker, const struct
         if (told->words[3]) {
             sim_checker_put(checker, r->partition, UNCLEAN, true);
         }
-    } else if (told->words[2] < told->words[3] &&
+    } else if (told->words[3] > unchecked_below(checker, r->partition, told->words[2]) &&
+               told->words[2] < told->words[3] &&
                !sim_checker_get(checker, r->partition, UNCLEAN)) {
         sim_checker_violate(checker, told->node,
                             "%s truncates %s to %" PRIu64 ", below its high watermark %" PRIu64,
