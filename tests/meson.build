@@ -75,7 +75,7 @@ tests_env = environment({'MALLOC_PERTURB_': '0'})
 if not get_option('core_only')
   custom_target('test_data', input: 'data/histories.tar.gz', output: 'reg_golden', build_by_default: true,
     command: [find_program('tar'), '--touch', '-xf', '@INPUT@', '-C', '@OUTDIR@'])
-  releases = ['0.1.0', '0.5.0']
+  releases = ['0.1.0', '0.5.0', '0.8.0']
   foreach release : releases
     custom_target('released-' + release, input: 'data/released/' + release + '.tar.xz',
       output: 'released-' + release, build_by_default: true,

@@ -17,6 +17,7 @@ from typing import Any
 
 DATA = Path(__file__).resolve().parents[1] / "data" / "released"
 BUG = """--set 'nodes[0].bugs=["R08_no_election_restriction"]'"""
+NO_BUG = "--set 'nodes[0].bugs=[]'"
 
 # Run in this order, in a copy of DATA/inputs. They also make the files that are stored. Add lines
 # for new commands, but do not change one: the lists of releases quote them.
@@ -64,6 +65,15 @@ PROBES = [
     "kafka import --topics topics.txt --racks racks.txt --out cluster.json",
     "kafka what-if cluster.json",
     "kafka plan cluster.json runbook.txt",
+    "kafka what-if cluster.json --json",
+    "kafka plan cluster.json runbook.txt --json",
+    "hunt system.hunt --seeds 1..4 --jobs 1 --findings 1 --budget 1000000 --out found --json",
+    "sweep found --json",
+    f"sweep found {NO_BUG} --json",
+    f"shrink swarm.json --seed 1 {BUG} --test --budget 1000000 --out found/saved.json --json",
+    "help run --json",
+    "list checks --json",
+    "list nodes raft --json",
 ]
 NEEDS = {"--inevitable": "explain", "--shard": "sweep"}  # Flags that the first release lacks.
 
@@ -78,8 +88,10 @@ class Build:
         return json.loads((self.folder / "meson-info" / f"{name}.json").read_text())
 
     def run(self, line: str, folder: Path, **options: Any) -> "subprocess.CompletedProcess[str]":
-        words = [str(self.program), *shlex.split(line)]
-        return subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False, **options)
+        words = ["fallacy", *shlex.split(line)]  # Files quote this name, so it has no folder.
+        return subprocess.run(
+            words, executable=self.program, cwd=folder, capture_output=True, text=True, check=False, **options
+        )
 
 
 def help_lines(build: Build, folder: Path) -> Iterator[str]:
