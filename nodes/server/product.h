@@ -45,7 +45,7 @@ struct server_rule {
     bool show;         /* The story shows the line. */
 };
 
-/* The contents of a product.json; docs/servers.md describes its keys. Absent texts are "". */
+/* The contents of a product.json; product.schema.json describes its keys. Absent texts are "". */
 struct server_description {
     cJSON *tree; /* Owns all texts. */
     const char *name;
