@@ -201,8 +201,7 @@ static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t ti
         kafka_coordinator_timer(b, env);
         break;
     case KAFKA_TIMER_SHUTDOWN:
-        sim_log(env, "shuts down without the controller's approval");
-        kafka_stop(b, env);
+        kafka_give_up(b, env);
         break;
     case KAFKA_TIMER_PRODUCE_WAITS:
         kafka_settle_produces(b, env);
@@ -283,6 +282,9 @@ static void boot(struct kafka_broker *b, struct sim_env *env)
         kafka_observe(b, env);
         kafka_heartbeat(b, env);
     }
+    sim_timer_set(
+        env, b->timers + KAFKA_TIMER_SHUTDOWN,
+        kafka_ms(env, b->zk ? KAFKA_SET_ZK_CONNECT_TIMEOUT : KAFKA_SET_REGISTRATION_TIMEOUT));
     sim_timer_set(env, b->timers + KAFKA_TIMER_SHRINK,
                   kafka_phase_of(env, KAFKA_TASK_ISR_CHECK, kafka_ms(env, KAFKA_SET_LAG) / 2));
 }

@@ -28,11 +28,29 @@ static const struct store_default defaults[] = {
     {PATRONI | STRICT | MONGO_4 | MONGO_5, PB_FAILOVER, PB_BY_LEASE},
     {PATRONI | STRICT, PB_LEASE, 30 * SIM_S},
     {PATRONI | STRICT, PB_HEARTBEAT, 10 * SIM_S},
+    {PATRONI | STRICT, PB_RETRY_TIMEOUT, 10 * SIM_S},
     {STRICT, PB_MODE, PB_SYNC},
     {MONGO_4 | MONGO_5, PB_HEARTBEAT, 2 * SIM_S},
     {MONGO_5, PB_MODE, PB_MAJORITY},
     {0},
 };
+
+#define PATRONI_TTL_MIN (20 * (int64_t)SIM_S)
+
+static bool is_patroni(const struct sim_value *v)
+{
+    return ((PATRONI | STRICT) >> v[PB_PROFILE].low & 1) && v[PB_FAILOVER].low == PB_BY_LEASE;
+}
+
+/* Patroni keeps loop_wait + 2 * retry_timeout within ttl. It lowers loop_wait as far as 1 s, and
+ * then retry_timeout (Config._validate_and_adjust_timeouts). */
+static int64_t within_ttl(const struct sim_value *v, uint32_t setting, int64_t value_ns)
+{
+    const int64_t second = SIM_S;
+    const int64_t most_ns = setting == PB_HEARTBEAT ? v[PB_LEASE].low - 2 * v[PB_RETRY_TIMEOUT].low
+                                                    : (v[PB_LEASE].low / second - 1) / 2 * second;
+    return value_ns <= most_ns ? value_ns : most_ns > second ? most_ns : second;
+}
 
 static struct sim_value standard(const struct sim_plan_node *node, uint32_t setting)
 {
@@ -45,7 +63,12 @@ static struct sim_value standard(const struct sim_plan_node *node, uint32_t sett
         value.low = value.high = (int64_t)store_min(
             3 * (uint64_t)v[PB_HEARTBEAT].low, (uint64_t)node->kind->settings[setting].maximum);
     }
-    return store_default(defaults, v[PB_PROFILE].low, setting, value);
+    value = store_default(defaults, v[PB_PROFILE].low, setting, value);
+    if (is_patroni(v) && v[PB_LEASE].low >= PATRONI_TTL_MIN &&
+        (setting == PB_HEARTBEAT || setting == PB_RETRY_TIMEOUT)) {
+        value.low = value.high = within_ttl(v, setting, value.low);
+    }
+    return value;
 }
 
 static void review_replication(const struct sim_value *v, int64_t backups,
@@ -109,6 +132,26 @@ static void review_failover(const struct sim_value *v, int64_t monitors, struct 
     }
 }
 
+static void review_patroni(const struct sim_plan *plan, const struct sim_value *v,
+                           struct sim_review *review)
+{
+    bool stops = false;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        stops |= plan->faults[i].kind == SIM_FAULT_KILL || plan->faults[i].kind == SIM_FAULT_PAUSE;
+    }
+    if (stops) {
+        review->warn(review, "profile",
+                     "a kill or pause hits Patroni and PostgreSQL together; the model has no "
+                     "primary_start_timeout and no watchdog");
+    }
+    if (v[PB_LEASE].low < PATRONI_TTL_MIN ||
+        v[PB_HEARTBEAT].low + 2 * v[PB_RETRY_TIMEOUT].low > v[PB_LEASE].low) {
+        review->warn(review, "lease",
+                     "Patroni would change these times, because its ttl is at least 20 s and at "
+                     "least loop_wait + 2 * retry_timeout; the model keeps them");
+    }
+}
+
 static void review_group(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
@@ -129,6 +172,9 @@ static void review_group(const struct sim_plan *plan, uint32_t group, struct sim
         review->warn(review, "maximum_lag_on_failover",
                      "this has no effect without the failover lease, whose renewals report the "
                      "primary's position");
+    }
+    if (is_patroni(node->settings)) {
+        review_patroni(plan, node->settings, review);
     }
     if (node->settings[PB_ARCHIVE_INTERVAL].low > 0) {
         review_archive(node->settings, plan->groups[group].node_count - 1, review);

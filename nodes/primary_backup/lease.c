@@ -5,14 +5,20 @@
  * therefore wait for a server before it is added, and until a majority has recorded its removal. */
 #include "nodes/primary_backup/primary_backup.h"
 
-bool pb_holds_lease(const struct pb *p)
+#define RETRY_NS SIM_S /* Patroni's longest pause between two attempts. */
+
+static bool is_granted_at(const struct pb *p, uint64_t time_ns)
 {
-    const uint64_t now_ns = pb_now_ns(p);
     uint32_t grants = 0;
     for (uint32_t i = 0; i < p->monitors.size; i++) {
-        grants += now_ns < p->primary.lease_until_ns[i];
+        grants += time_ns < p->primary.lease_until_ns[i];
     }
     return !pb_uses_lease(p) || grants > p->monitors.size / 2;
+}
+
+bool pb_holds_lease(const struct pb *p)
+{
+    return is_granted_at(p, pb_now_ns(p));
 }
 
 void pb_renew_lease(struct pb *p)
@@ -25,6 +31,31 @@ void pb_renew_lease(struct pb *p)
         PB_COMPOSE(p, PB_RENEW_LEASE, p->epoch, pb_now_ns(p), set->version, set->members,
                    min_index);
         pb_broadcast(p, p->monitors);
+    }
+}
+
+void pb_await_renewal(struct pb *p)
+{
+    const uint64_t timeout_ns = pb_setting(p, PB_RETRY_TIMEOUT);
+    if (timeout_ns > 0 && !p->primary.renewing_since_ns) {
+        p->primary.renewing_since_ns = pb_now_ns(p);
+        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, store_min(RETRY_NS, timeout_ns));
+    }
+}
+
+/* Patroni demotes its primary before the lease ends (Ha._handle_dcs_error). */
+void pb_retry_renewal(struct pb *p)
+{
+    const uint64_t since_ns = p->primary.renewing_since_ns;
+    const uint64_t end_ns = since_ns + pb_setting(p, PB_RETRY_TIMEOUT);
+    if (!since_ns || is_granted_at(p, since_ns + pb_setting(p, PB_LEASE) - 1)) {
+        p->primary.renewing_since_ns = 0;
+    } else if (pb_now_ns(p) >= end_ns) {
+        sim_log(p->store.env, "steps down: it could not renew its lease within retry_timeout");
+        pb_set_epoch(p, p->epoch, SIM_NOBODY);
+    } else {
+        pb_renew_lease(p);
+        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, store_min(RETRY_NS, end_ns - pb_now_ns(p)));
     }
 }
 

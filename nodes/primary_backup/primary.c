@@ -218,6 +218,7 @@ void pb_heartbeat(struct pb *p)
         primary->archive_index = durable_index(p);
     }
     stop_waiting_for_backups(p);
+    pb_await_renewal(p);
     pb_update_sync_set(p);
     pb_renew_lease(p);
     ship_to_all(p, true);

@@ -35,8 +35,9 @@ static void (*const timers[])(struct pb *) = {
     [PB_TIMER_HEARTBEAT] = pb_heartbeat,
     [PB_TIMER_PROBE] = pb_monitor_probe,
     [PB_TIMER_CAMPAIGN] = pb_monitor_campaign,
+    [PB_TIMER_RENEWAL] = pb_retry_renewal,
 };
-static const char *const timer_names[] = {"heartbeat", "probe", "campaign", NULL};
+static const char *const timer_names[] = {"heartbeat", "probe", "campaign", "renewal", NULL};
 
 enum command { PROMOTE, SWITCHOVER };
 
@@ -199,6 +200,11 @@ static void monitor_event(void *state, struct sim_env *env, const struct sim_eve
 
 /* ---- Tables -------------------------------------------------------------------------------- */
 
+#define RETRY_TIMEOUT_SETTING                                                                      \
+    STORE_PERIOD("retry_timeout", 0, 0,                                                            \
+                 "the primary steps down if a renewal of its lease fails for this long; 0s: only " \
+                 "when the lease ends")
+
 static const struct sim_setting server_settings[PB_SETTING_COUNT] = {
 #define SETTING(name, ...) __VA_ARGS__,
 #include "nodes/primary_backup/settings.def"
@@ -208,6 +214,7 @@ static const struct sim_setting server_settings[PB_SETTING_COUNT] = {
      .minimum = -1,
      .protocol = &protocol,
      .summary = "a group of failover_monitor; without it the servers run the monitors"},
+    RETRY_TIMEOUT_SETTING,
 };
 
 static const struct sim_setting monitor_settings[PB_SETTING_COUNT] = {
@@ -218,6 +225,7 @@ static const struct sim_setting monitor_settings[PB_SETTING_COUNT] = {
      .standard = {-1, -1},
      .protocol = &protocol,
      .summary = "the primary_backup group to watch; the monitors use its settings"},
+    RETRY_TIMEOUT_SETTING,
 };
 
 static const struct sim_planted_bug bugs[] = {

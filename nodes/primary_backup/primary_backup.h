@@ -12,6 +12,7 @@ enum pb_setting {
 #define SETTING(name, ...) name,
 #include "nodes/primary_backup/settings.def"
     PB_OTHER_GROUP, /* "monitors" of servers, "servers" of monitors. */
+    PB_RETRY_TIMEOUT,
     PB_SETTING_COUNT
 };
 enum pb_mode { PB_ASYNC, PB_SEMI_SYNC, PB_MAJORITY, PB_SYNC };
@@ -19,7 +20,7 @@ enum pb_after_timeout { PB_FALL_BACK, PB_BLOCK };
 enum pb_read_from { PB_READ_PRIMARY, PB_READ_ANY, PB_READ_QUORUM };
 enum pb_failover { PB_MANUAL, PB_ONE_MONITOR, PB_SENTINEL, PB_ORCHESTRATOR, PB_BY_LEASE };
 enum pb_promotion { PB_OF_REACHABLE, PB_OF_QUORUM };
-enum pb_timer { PB_TIMER_HEARTBEAT, PB_TIMER_PROBE, PB_TIMER_CAMPAIGN };
+enum pb_timer { PB_TIMER_HEARTBEAT, PB_TIMER_PROBE, PB_TIMER_CAMPAIGN, PB_TIMER_RENEWAL };
 
 enum pb_bug {
     PB_TWO_VIEWS_OF_THE_GROUP, /* The only bug of monitors. */
@@ -94,6 +95,7 @@ struct pb_primary {
     uint64_t archives;      /* Intervals of the archive that have passed. */
 
     uint64_t lease_until_ns[STORE_NODES_MAX]; /* By monitor. */
+    uint64_t renewing_since_ns;               /* Of the renewal that is being retried; 0: none. */
     struct pb_sync_set sync_set;              /* The latest that it has proposed. */
     uint32_t recorded_by;                     /* The monitors that have it. */
     uint32_t wanted;  /* Its members, and the servers that are about to join them. */
@@ -241,6 +243,9 @@ uint32_t pb_write_quorum(const struct pb *p);
 /* Always true if the failover uses no lease. */
 bool pb_holds_lease(const struct pb *p);
 void pb_renew_lease(struct pb *p);
+/* With `retry_timeout`, repeat a renewal until a majority grants it, or else step down. */
+void pb_await_renewal(struct pb *p);
+void pb_retry_renewal(struct pb *p);
 void pb_update_sync_set(struct pb *p);
 
 /* ---- monitor.c ----------------------------------------------------------------------------- */

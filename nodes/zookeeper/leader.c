@@ -143,6 +143,22 @@ void zk_leader_propose(struct zk_server *s, struct sim_env *env, struct zk_bytes
     zk_journal_entries(s, env);
     zk_history_put(&s->history, index, s->history.count, &out);
     broadcast(s, ZK_STORING_HISTORY, ZK_PROPOSAL, &out);
+    for (struct zk_learner *l = s->learners; l < s->learners + s->size; l++) {
+        if (l->step == ZK_BROADCAST) {
+            l->awaited[l->awaited[0].zxid != 0] =
+                (struct zk_awaited){zk_last_zxid(s), sim_monotonic_ns(env)};
+        }
+    }
+}
+
+static void acknowledged(struct zk_learner *learner, uint64_t zxid)
+{
+    learner->acked_zxid = zxid;
+    learner->step = learner->step == ZK_STORING_HISTORY ? ZK_SYNCHRONIZED : learner->step;
+    while (learner->awaited[0].zxid && learner->awaited[0].zxid <= zxid) {
+        learner->awaited[0] = learner->awaited[1];
+        learner->awaited[1].zxid = 0;
+    }
 }
 
 static bool commit_next(struct zk_server *s, struct sim_env *env)
@@ -203,8 +219,7 @@ void zk_leader_receive(struct zk_server *s, struct sim_env *env, uint32_t place,
     } else if (packet->message == ZK_ACKEPOCH) {
         epoch_acknowledged(s, env, learner, &packet->body);
     } else if (packet->message == ZK_ACK) {
-        learner->acked_zxid = node_take64(&packet->body);
-        learner->step = learner->step == ZK_STORING_HISTORY ? ZK_SYNCHRONIZED : learner->step;
+        acknowledged(learner, node_take64(&packet->body));
     } else if (packet->message == ZK_REQUEST) {
         zk_leader_propose(s, env, zk_rest(&packet->body));
     } else if (packet->message == ZK_SYNC) {
@@ -220,7 +235,10 @@ void zk_leader_tick(struct zk_server *s, struct sim_env *env)
 {
     for (uint32_t i = 0; i < s->size; i++) {
         struct zk_learner *learner = &s->learners[i];
-        if (zk_is_overdue(env, learner->step, learner->connection.heard_ns)) {
+        /* A follower with a slow disk still answers pings, so its proposals are timed too. */
+        if (zk_is_overdue(env, learner->step, learner->connection.heard_ns) ||
+            (learner->awaited[0].zxid &&
+             zk_is_overdue(env, learner->step, learner->awaited[0].sent_ns))) {
             zk_learner_drop(learner, env);
         }
     }

@@ -98,6 +98,10 @@ struct zk_learner { /* A follower, as its leader knows it. */
     uint64_t last_zxid;      /* At its ACKEPOCH, */
     uint64_t applied_zxid;   /* as this. */
     uint64_t acked_zxid;
+    struct zk_awaited {
+        uint64_t zxid; /* 0: none. */
+        uint64_t sent_ns;
+    } awaited[2]; /* The proposal that is timed, and the newest one after it (SyncLimitCheck). */
 };
 
 /* The words of a row of the table of sessions. A session's id is the zxid that created it. */

@@ -18,7 +18,8 @@ const struct sim_setting zk_settings[ZK_SETTINGS] = {
         NUMBER("initLimit", 10, 1, 100000, "Ticks that followers have to connect and synchronize."),
     [ZK_SET_SYNC_LIMIT] =
         NUMBER("syncLimit", 5, 1, 100000,
-               "Ticks without a message after which a leader and a follower disconnect."),
+               "A leader and a follower disconnect after this many ticks without a message, or "
+               "without the acknowledgement of a proposal."),
     [ZK_SET_MIN_SESSION] = NUMBER("minSessionTimeout", 0, 0, INT32_MAX,
                                   "The shortest session timeout, in milliseconds; 0: 2 ticks."),
     [ZK_SET_MAX_SESSION] = NUMBER("maxSessionTimeout", 0, 0, INT32_MAX,
@@ -75,21 +76,14 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
 }
 
 /* The usual keys of a zoo.cfg that have no effect here. */
-static const char *const other_keys[] = {"dataDir",
-                                         "dataLogDir",
-                                         "clientPort",
-                                         "clientPortAddress",
-                                         "secureClientPort",
-                                         "maxClientCnxns",
-                                         "standaloneEnabled",
-                                         "reconfigEnabled",
-                                         "server.*",
-                                         "admin.*",
-                                         "autopurge.*",
-                                         "4lw.*",
-                                         "ssl.*",
-                                         "metricsProvider.*",
-                                         NULL};
+/* clang-format off */
+static const char *const other_keys[] = {
+    "dataDir", "dataLogDir", "clientPort", "clientPortAddress", "secureClientPort",
+    "maxClientCnxns", "standaloneEnabled", "reconfigEnabled", "server.*", "admin.*", "autopurge.*",
+    "4lw.*", "ssl.*", "metricsProvider.*", "cnxTimeout", "connectToLearnerMasterLimit",
+    "fsync.warningthresholdms", "leader.maxTimeToWaitForEpoch", "leaderConnectDelayDuringRetryMs",
+    "fastleader.minNotificationInterval", "flushDelay", "localSessionsEnabled", NULL};
+/* clang-format on */
 
 const struct sim_configuration zk_configuration = {
     .file_key = "zoo.cfg", .keys = other_keys, .review = review_server};

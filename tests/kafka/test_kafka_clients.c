@@ -227,3 +227,39 @@ Test(kafka_clients, consumers_without_a_group_divide_added_partitions_alike)
     runner_release(&runner);
     scenario_release(&s);
 }
+
+/* Each row follows from a time-out or a version switch in the product's source. */
+Test(kafka_clients, timeouts_and_versions_are_those_of_the_products)
+{
+    static const struct {
+        const char *file;
+        const char *set;
+        const char *figure;
+        double low;
+        double high;
+    } rows[] = {
+        {"tests/kafka/broker_cannot_register.json", "faults[1].for=40s", "acked", 100, 100},
+        {"tests/kafka/broker_cannot_register.json", NULL, "acked", 0, 0},
+        {"tests/kafka/broker_cannot_connect.json", "faults[0].for=10s", "acked", 100, 100},
+        {"tests/kafka/broker_cannot_connect.json", NULL, "acked", 0, 0},
+        {"tests/kafka/long_request_timeout.json", NULL, "acked", 20, 20},
+        {"tests/kafka/old_client_times_out.json", NULL, "transactions_aborted", 1, 1},
+        {"tests/kafka/old_client_times_out.json", "nodes[2].config.kafka.version=kraft-4.1",
+         "transactions_aborted", 3, 6},
+        {"tests/kafka/slow_zookeeper_followers.json", NULL, "leader_changes", 2, 5},
+        {"tests/kafka/slow_zookeeper_followers.json", "faults[0].disk.sync=3s", "leader_changes", 1,
+         1},
+        {"tests/stores/patroni_loses_etcd.json", NULL, "write_outage_max", 10, 25},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct scenario s;
+        struct runner runner = {0};
+        must_load(&s, rows[i].file, &rows[i].set, rows[i].set != NULL);
+        cr_assert(runner_init(&runner, &s.plan), "%s", runner.problem);
+        const double value = ask(&runner, &s, rows[i].figure, 1);
+        cr_expect(value >= rows[i].low && value <= rows[i].high, "row %zu: %s is %g", i,
+                  rows[i].figure, value);
+        runner_release(&runner);
+        scenario_release(&s);
+    }
+}

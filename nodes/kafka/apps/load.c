@@ -3,6 +3,7 @@
 #include "sim/load.h"
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/checks/clients.h"
+#include "nodes/kafka/common/observation.h"
 #include "nodes/kafka/common/phases.h"
 #include "sim/drawing.h"
 
@@ -34,6 +35,7 @@ struct load {
     uint64_t transaction_ns; /* and the end of the transaction that it names; 0: none. */
     uint64_t acked;
     uint64_t failed;
+    bool blocked; /* For max.block.ms, without metadata. */
     bool transaction_due;
     bool fatal;        /* The producer's failure has been handled. */
     bool stopped;      /* No restart follows it, */
@@ -132,6 +134,11 @@ static void tick(struct load *load, struct sim_env *env, bool first)
     }
     if (load->producer.lanes) {
         load->begun = load->asked;
+    } else if (!load->blocked && sim_monotonic_ns(env) - load->paced_ns >
+                                     kafka_ms(env, PRODUCER + KAFKA_PRODUCER_BLOCK)) {
+        load->blocked = true;
+        sim_log(env, "has no metadata after max.block.ms; Java's send() would fail now, but the "
+                     "model's keeps waiting");
     }
     if (load->rate > 0 && load->begun < load->most) {
         uint64_t interval_ns = (SIM_S + load->rate - 1) / load->rate;
@@ -206,7 +213,10 @@ static void run_transactions(struct load *load, struct sim_env *env)
         load->fatal = true;
         sim_tell(env, TELL_FATAL, (uint64_t[]){(uint64_t)p->error}, 1);
         load->stopped = sim_setting(env, RESTART) == 0;
-        if (!load->stopped) {
+        if (load->stopped) {
+            sim_observe(env, p->routes.connections.brokers,
+                        &(struct kafka_observation){.what = KAFKA_SAW_STOP, .client = p->timers});
+        } else {
             sim_timer_set(env, load->timers + TIMER_RESTART, kafka_ms(env, RESTART));
         }
     }

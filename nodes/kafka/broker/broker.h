@@ -82,7 +82,7 @@ enum kafka_broker_timer {
     KAFKA_TIMER_FETCH_WAITS,
     KAFKA_TIMER_PRODUCE_WAITS,
     KAFKA_TIMER_COORDINATOR,
-    KAFKA_TIMER_SHUTDOWN,
+    KAFKA_TIMER_SHUTDOWN, /* Also limits the wait for the controller or ZooKeeper at the start. */
     KAFKA_TIMER_EXIT,
     KAFKA_TIMER_FLUSHER,
     KAFKA_TIMER_FETCHERS, /* One for each broker. */
@@ -244,6 +244,8 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
 /* The first call begins the recovery of the logs. */
 bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env);
 void kafka_shut_down(struct kafka_broker *b, struct sim_env *env);
+/* KAFKA_TIMER_SHUTDOWN has fired. */
+void kafka_give_up(struct kafka_broker *b, struct sim_env *env);
 void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_info. */
 

@@ -3,6 +3,7 @@
 #include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/metadata/elect.h"
+#include "sim/process.h"
 
 #define HASTE_NS (10 * SIM_MS)      /* Between heartbeats until it has the metadata. */
 #define SECOND_ASK_NS (50 * SIM_MS) /* Between the first two of a controlled shutdown. */
@@ -57,6 +58,7 @@ void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct 
     const int error = kafka_take32(&in);
     if (error == KAFKA_NONE && kafka_is_own_answer(b, &in) && b->epoch < 0) {
         b->epoch = kafka_take64(&in);
+        sim_timer_cancel(env, b->timers + KAFKA_TIMER_SHUTDOWN);
         kafka_heartbeat(b, env);
     }
 }
@@ -148,6 +150,21 @@ void kafka_shut_down(struct kafka_broker *b, struct sim_env *env)
         sim_timer_set(env, b->timers + KAFKA_TIMER_SHUTDOWN, SHUTDOWN_NS);
         kafka_heartbeat(b, env);
     }
+}
+
+/* A failed start ends the process (BrokerLifecycleManager.RegistrationTimeoutEvent,
+ * ZooKeeperClient.waitUntilConnected). */
+void kafka_give_up(struct kafka_broker *b, struct sim_env *env)
+{
+    if (b->state == KAFKA_STOPPING) {
+        sim_log(env, "shuts down without the controller's approval");
+        kafka_stop(b, env);
+        return;
+    }
+    sim_log(env, b->zk ? "exits: no connection within zookeeper.connection.timeout.ms"
+                       : "exits: not registered within initial.broker.registration.timeout.ms");
+    b->state = KAFKA_STOPPED;
+    sim_exit(env);
 }
 
 /* Plan the reassignments from this broker's metadata, as kafka-reassign-partitions.sh does. */

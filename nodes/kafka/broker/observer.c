@@ -5,9 +5,6 @@
 #include "sim/process.h"
 #include "sim/world/defer.h"
 
-#define TIMEOUT_NS (2 * SIM_S)
-#define BACKOFF_NS (20 * SIM_MS)
-
 /* ---- Fetching ------------------------------------------------------------------------------ */
 
 static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t message)
@@ -22,7 +19,8 @@ static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t message)
     b->observing = true;
     b->waking = false;
     b->asked_ns = sim_monotonic_ns(env);
-    sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, TIMEOUT_NS);
+    sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
+                  kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT));
 }
 
 void kafka_observe(struct kafka_broker *b, struct sim_env *env)
@@ -51,7 +49,8 @@ void kafka_observe_late(struct kafka_broker *b, struct sim_env *env)
  * fetches again. */
 void kafka_observe_resumed(struct kafka_broker *b, struct sim_env *env)
 {
-    if (!b->zk && sim_monotonic_ns(env) - b->asked_ns > TIMEOUT_NS) {
+    if (!b->zk &&
+        sim_monotonic_ns(env) - b->asked_ns > kafka_ms(env, KAFKA_CONTROLLER_REQUEST_TIMEOUT)) {
         b->observing = false;
         b->waking = true;
         sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
@@ -65,7 +64,8 @@ void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t 
     if (!b->zk && node == sim_group_member_of(env, group, b->controller)) {
         ask_another(b, env);
         b->observing = false;
-        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
+        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
+                      kafka_ms(env, KAFKA_CONTROLLER_BACKOFF));
     }
 }
 
@@ -267,7 +267,8 @@ void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct si
             ask_another(b, env);
         }
         b->observing = false;
-        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE, BACKOFF_NS);
+        sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
+                      kafka_ms(env, KAFKA_CONTROLLER_BACKOFF));
     } else if (answer.offset == b->observed) {
         const bool is_snapshot = event->message_kind == KAFKA_FETCH_SNAPSHOT_RESPONSE;
         if (is_snapshot) {

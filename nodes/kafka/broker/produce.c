@@ -75,7 +75,7 @@ static int64_t check_sequence(const struct kafka_broker *b, struct kafka_replica
         *error = kafka_sequence_check(&s, batch, &duplicate);
         /* With version 2 even an unknown producer begins with 0 (KAFKA-18202). */
         if (s.epoch < 0 && batch->sequence != 0 && (batch->flags & KAFKA_BATCH_TRANSACTIONAL) &&
-            kafka_transaction_version(b, env) >= 2) {
+            !(batch->flags & KAFKA_BATCH_VERSION_1)) {
             *error = KAFKA_OUT_OF_ORDER_SEQUENCE_NUMBER;
         }
     }
@@ -91,7 +91,8 @@ static int32_t check_marker(struct kafka_broker *b, struct kafka_replica *r, str
     const struct kafka_sequence *known =
         kafka_sequence_of(&r->log.producers, env, marker->producer);
     struct kafka_sequence s = known ? *known : (struct kafka_sequence){0};
-    const uint32_t version = kafka_has_bug(b->bugs, KAFKA_M44_TIMEOUT_ABORT_NO_BUMP)
+    const uint32_t version = (marker->flags & KAFKA_BATCH_VERSION_1) ||
+                                     kafka_has_bug(b->bugs, KAFKA_M44_TIMEOUT_ABORT_NO_BUMP)
                                  ? 1
                                  : kafka_transaction_version(b, env);
     const int32_t error =

@@ -66,13 +66,17 @@ static const struct sim_figure order_figures[] = {
     {"reordered", "records stored ahead of records that their producer sent earlier", false}};
 
 /* Producers that generate no load are not measured as clients. Their gap is the time between two
- * acknowledgements. */
+ * acknowledgements. So is that of a single producer that a fatal error has stopped: it waits no
+ * longer, although its outage lasts. */
 static uint64_t ack_gap_ns(struct sim_checker *checker)
 {
-    const struct kafka_ledger *l = kafka_ledger_of(checker);
+    struct kafka_ledger *l = kafka_ledger_of(checker);
+    const uint64_t stopped_ns = l && sim_checker_nodes(checker) == 1
+                                    ? kafka_account(l, sim_checker_node(checker, 0))->stopped_ns
+                                    : 0;
     uint64_t gap_ns = 0;
     uint64_t last_ns = 0;
-    if (sim_checker_kind(checker)->generates_load) {
+    if (sim_checker_kind(checker)->generates_load && !stopped_ns) {
         return sim_load_gap_ns(checker);
     }
     for (const struct kafka_write *w = l ? l->first_acked : NULL; w; w = w->next_acked) {
@@ -81,6 +85,10 @@ static uint64_t ack_gap_ns(struct sim_checker *checker)
             last_ns = w->acked_ns;
         }
     }
+    if (stopped_ns && (!last_ns || last_ns > stopped_ns)) { /* It never wrote, or was restarted. */
+        return sim_load_gap_ns(checker);
+    }
+    kafka_raise(&gap_ns, stopped_ns ? stopped_ns - last_ns : 0);
     return last_ns ? gap_ns : SIM_UNMEASURED;
 }
 

@@ -49,6 +49,8 @@ struct kafka_account {
     uint64_t commits, aborts, aborted_records;
     uint64_t acked_batches, ack_sum_ns, ack_max_ns;
     bool timed_out;                 /* One of its requests may have arrived late. */
+    uint64_t stopped_ns;            /* By a fatal error; 0: it runs. */
+    bool version_1;                 /* KAFKA_TRAIT_VERSION_1 */
     uint64_t group;                 /* That of its consumer. */
     struct kafka_observation start; /* The first of its consumer; zeroed if there was none. */
     uint64_t start_ns;

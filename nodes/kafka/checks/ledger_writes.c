@@ -142,7 +142,10 @@ void kafka_writes_observed(struct kafka_ledger *l, uint32_t node, const struct k
     if (o->what == KAFKA_SAW_BATCH) {
         note_demand(l, o);
     } else if (o->what == KAFKA_SAW_SEND) {
+        kafka_account(l, node)->version_1 = o->traits & KAFKA_TRAIT_VERSION_1;
         note_send(l, node, o);
+    } else if (o->what == KAFKA_SAW_STOP) {
+        kafka_account(l, node)->stopped_ns = sim_checker_now_ns(l->checker);
     } else if (o->what == KAFKA_SAW_TIMEOUT) {
         kafka_account(l, node)->timed_out = true;
     } else if (o->what == KAFKA_SAW_TRANSACTION) {
@@ -221,8 +224,9 @@ const char *kafka_order_reason(struct kafka_ledger *l, const struct kafka_write 
 
 const char *kafka_torn_reason(struct kafka_ledger *l, uint32_t node)
 {
-    if (sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) >= 2 ||
-        !kafka_account(l, node)->timed_out) {
+    const struct kafka_account *account = kafka_account(l, node);
+    if ((sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) >= 2 && !account->version_1) ||
+        !account->timed_out) {
         return l->damage;
     }
     /* A fault that damages a log also makes requests time out, so either may be the cause. */
@@ -345,9 +349,10 @@ static void judge_atomicity(struct kafka_ledger *l, const struct kafka_write *w)
 /* As kafka-transactions.sh find-hanging does: compare the partitions with the coordinator. */
 static void judge_ending(struct kafka_ledger *l, const struct kafka_txn *t)
 {
-    const bool verified = sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) >= 2 ||
-                          (has_rule(l, KAFKA_RULE_TXN_VERIFICATION) &&
-                           sim_checker_setting(l->checker, KAFKA_SET_TXN_VERIFICATION));
+    const bool verified =
+        (sim_checker_setting(l->checker, KAFKA_SET_TXN_VERSION) >= 2 && t->now.version != 1) ||
+        (has_rule(l, KAFKA_RULE_TXN_VERIFICATION) &&
+         sim_checker_setting(l->checker, KAFKA_SET_TXN_VERIFICATION));
     for (uint32_t partition = 0; partition < l->logs.count; partition++) {
         const struct kafka_final_log *log = kafka_final_log(l, partition);
         const struct kafka_txn_partition *part = kafka_txn_part(t, partition);

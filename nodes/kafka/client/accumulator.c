@@ -290,15 +290,16 @@ void kafka_producer_expire_batches(struct kafka_producer *p, struct sim_env *env
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
     for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
-        struct kafka_pending *batch = p->lanes[i].first;
-        while (batch && expiry_ns(p, env, batch) <= now_ns) {
-            struct kafka_pending *next = batch->next;
-            kafka_producer_finish(p, env, batch,
-                                  is_librdkafka(p) ? KAFKA_RD_MSG_TIMED_OUT : KAFKA_EXPIRED);
-            batch = next;
-        }
-        if (batch) {
-            kafka_producer_expire_at(p, env, expiry_ns(p, env, batch));
+        for (struct kafka_pending *batch = p->lanes[i].first, *next; batch; batch = next) {
+            next = batch->next;
+            if (expiry_ns(p, env, batch) <= now_ns) {
+                kafka_producer_finish(p, env, batch,
+                                      is_librdkafka(p) ? KAFKA_RD_MSG_TIMED_OUT : KAFKA_EXPIRED);
+            } else {
+                kafka_producer_expire_at(p, env, expiry_ns(p, env, batch));
+                next =
+                    has_rule(p, KAFKA_RULE_DELIVERY_TIMEOUT) ? NULL : next; /* All are younger. */
+            }
         }
     }
 }

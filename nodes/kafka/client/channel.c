@@ -75,11 +75,15 @@ static void await_query(struct kafka_channel *c, struct sim_env *env, uint64_t i
 
 bool kafka_channel_ready(struct kafka_channel *c, struct sim_env *env)
 {
-    if (c->state == KAFKA_CHANNEL_IDLE && c->coordinator == SIM_NOBODY) {
+    if (c->state == KAFKA_CHANNEL_IDLE &&
+        (c->coordinator == SIM_NOBODY || c->goal == KAFKA_TO_ANY_BROKER)) {
         find_coordinator(c, env);
     }
     if (c->state != KAFKA_CHANNEL_IDLE || c->coordinator == SIM_NOBODY) {
         return false;
+    }
+    if (c->goal == KAFKA_TO_ANY_BROKER) {
+        return true; /* It has just chosen a ready connection. */
     }
     const bool ready = kafka_connect(c->connections, env, c->coordinator);
     if (c->connections->links[c->coordinator].state == KAFKA_LINK_DOWN) {
@@ -134,7 +138,10 @@ static bool is_final(struct kafka_channel *c, struct sim_env *env, int error, st
     const bool moved = error == KAFKA_NOT_COORDINATOR || error == KAFKA_COORDINATOR_NOT_AVAILABLE;
     if (moved || error == KAFKA_COORDINATOR_LOAD_IN_PROGRESS ||
         error == KAFKA_CONCURRENT_TRANSACTIONS || error == KAFKA_UNSTABLE_OFFSET_COMMIT) {
-        c->coordinator = moved || c->goal == KAFKA_TO_ANY_BROKER ? SIM_NOBODY : c->coordinator;
+        c->coordinator = moved ? SIM_NOBODY : c->coordinator;
+        if (c->goal == KAFKA_TO_ANY_BROKER) {
+            kafka_leave_bootstrap(c->connections, env, c->asked);
+        }
         kafka_channel_pause(c, env);
         if (error == KAFKA_CONCURRENT_TRANSACTIONS && c->message == KAFKA_ADD_PARTITIONS_TO_TXN) {
             sim_timer_set(env, c->timer, SOON_NS);

@@ -133,6 +133,14 @@ uint32_t kafka_connect_any(struct kafka_connections *n, struct sim_env *env)
     return ready;
 }
 
+void kafka_leave_bootstrap(struct kafka_connections *n, struct sim_env *env, uint32_t link)
+{
+    if (n->links[link].bootstraps && n->links[link].load == 0 && !n->librdkafka) {
+        n->links[link] = (struct kafka_link){0};
+        (void)kafka_connect_any(n, env); /* Its Sender connects before it backs off. */
+    }
+}
+
 static bool take_handshake(struct kafka_connections *n, struct sim_env *env,
                            const struct sim_event *event, uint32_t broker)
 {

@@ -75,6 +75,8 @@ bool kafka_connect(struct kafka_connections *n, struct sim_env *env, uint32_t li
 /* The ready connection with the least load, for a request that any broker can answer. SIM_NOBODY
  * if there is none: then it begins to connect. */
 uint32_t kafka_connect_any(struct kafka_connections *n, struct sim_env *env);
+/* The Java client does not choose its bootstrap connection again once it has metadata. */
+void kafka_leave_bootstrap(struct kafka_connections *n, struct sim_env *env, uint32_t link);
 /* Close a connection because a request has timed out. */
 void kafka_disconnect(struct kafka_connections *n, struct sim_env *env, uint32_t link);
 /* The next connection that has ended, with the error of its requests; SIM_NOBODY: no more. */

@@ -114,7 +114,8 @@ static void fetch_from(struct kafka_consumer *c, struct sim_env *env, uint32_t b
             .max_bytes = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_FETCH_MAX),
             .partition_bytes = (uint32_t)consumer_setting(c, env, KAFKA_CONSUMER_PARTITION_MAX),
             .committed = consumer_setting(c, env, KAFKA_CONSUMER_ISOLATION) != 0,
-            .rack = consumer_setting(c, env, KAFKA_CONSUMER_RACK) >= 0
+            .rack = consumer_setting(c, env, KAFKA_CONSUMER_RACK) >= 0 &&
+                            kafka_has_rule(c->routes.connections.rules, KAFKA_RULE_CLIENT_RACK)
                         ? sim_zone(env, sim_self(env)) + 1
                         : 0});
     for (uint32_t i = 0; i < position_count(c); i++) {

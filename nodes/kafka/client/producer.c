@@ -31,6 +31,7 @@ uint32_t kafka_producer_traits(const struct kafka_producer *p, const struct sim_
     return (acks == 0 ? KAFKA_TRAIT_ACKS_0 : 0u) | (acks == 1 ? KAFKA_TRAIT_ACKS_1 : 0u) |
            (p->id >= 0 ? KAFKA_TRAIT_IDEMPOTENT : 0u) |
            (p->transactional ? KAFKA_TRAIT_TRANSACTIONAL : 0u) |
+           (knows_version_2(p) ? 0u : KAFKA_TRAIT_VERSION_1) |
            (setting(p, env, KAFKA_PRODUCER_IN_FLIGHT) > 1 ? KAFKA_TRAIT_PIPELINED : 0u);
 }
 

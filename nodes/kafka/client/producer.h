@@ -104,7 +104,7 @@ enum kafka_producer_phase {
 struct kafka_producer_txn {
     struct kafka_channel channel; /* Without a transactional.id, only for the producer id. */
     struct kafka_channel group;   /* To the coordinator of the consumer whose offsets it commits. */
-    uint32_t version;             /* The cluster's transaction.version. */
+    uint32_t version;             /* The transaction.version in use. */
     bool started;                 /* The coordinator may know of this transaction. */
     struct kafka_out offsets;     /* Owned, until they are in the transaction. */
     bool group_added;

@@ -88,10 +88,23 @@ static inline bool has_rule(const struct kafka_producer *p, enum kafka_rule rule
     return kafka_has_rule(p->routes.connections.rules, rule);
 }
 
-/* When a batch expires. In librdkafka a timeout of 0 means never. */
+static inline bool knows_version_2(const struct kafka_producer *p) /* Of transactions. */
+{
+    return has_rule(p, KAFKA_RULE_TRANSACTIONS_V2) && !is_librdkafka(p);
+}
+
+/* When a batch expires. In librdkafka a timeout of 0 means never. Before Kafka 2.1 each wait to be
+ * sent has its own limit (ProducerBatch.maybeExpire). */
 static inline uint64_t expiry_ns(const struct kafka_producer *p, const struct sim_env *env,
                                  const struct kafka_pending *batch)
 {
+    if (!has_rule(p, KAFKA_RULE_DELIVERY_TIMEOUT)) {
+        const uint64_t ready_ns =
+            batch->due_ns > batch->created_ns ? batch->due_ns : batch->created_ns;
+        return batch->request || !has_rule(p, KAFKA_RULE_BATCH_EXPIRY)
+                   ? SIM_NEVER
+                   : ready_ns + kafka_ms(env, KAFKA_CLIENT_REQUEST_TIMEOUT);
+    }
     const uint64_t limit_ns = setting_ns(p, env, KAFKA_PRODUCER_DELIVERY_TIMEOUT);
     return limit_ns > 0 ? batch->created_ns + limit_ns : SIM_NEVER;
 }

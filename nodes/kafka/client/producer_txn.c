@@ -2,7 +2,7 @@
  *
  * With transaction.version 1 it registers each partition, and the consumer's group, with the
  * coordinator before it writes to them. With version 2 the leaders do that, and the end of each
- * transaction brings a new epoch (KIP-890). */
+ * transaction brings a new epoch (KIP-890). Version 2 needs both the cluster and the client. */
 #include "nodes/kafka/client/producer_internal.h"
 
 #include <stdio.h>
@@ -16,15 +16,18 @@ static void observe_state(const struct kafka_producer *p, struct sim_env *env,
 
 /* ---- Requests ------------------------------------------------------------------------------ */
 
-/* Send a request with one field to the coordinator; false if the channel is not ready. */
+/* Send a short request to the coordinator; false if the channel is not ready. */
 static bool ask(struct kafka_producer *p, struct sim_env *env, uint32_t message, int32_t field)
 {
-    uint8_t bytes[4];
+    uint8_t bytes[8];
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     if (!kafka_channel_ready(&p->txn.channel, env)) {
         return false;
     }
     kafka_put32(&out, field);
+    if (message == KAFKA_END_TXN) {
+        kafka_put32(&out, (int32_t)p->txn.version);
+    }
     kafka_channel_send(&p->txn.channel, env, message, p->id, p->epoch, &out, 0);
     return true;
 }
@@ -70,8 +73,8 @@ static void commit_offsets(struct kafka_producer *p, struct sim_env *env)
         (void)ask(p, env, KAFKA_ADD_OFFSETS_TO_TXN, t->group.hash);
     } else if (kafka_channel_ready(&t->group, env)) {
         struct kafka_out out = kafka_message_new(env, KAFKA_KEYED_BYTES + t->offsets.size);
-        kafka_put_keyed(&out,
-                        &(struct kafka_keyed){0, t->channel.key, t->channel.hash, p->id, p->epoch});
+        kafka_put_keyed(&out, &(struct kafka_keyed){t->version < 2, t->channel.key, t->channel.hash,
+                                                    p->id, p->epoch});
         kafka_put_bytes(&out, t->offsets.bytes, t->offsets.size);
         kafka_channel_send(&t->group, env, KAFKA_TXN_OFFSET_COMMIT, t->member, t->generation, &out,
                            0);
@@ -83,6 +86,16 @@ static void forget_offsets(struct kafka_producer *p, struct sim_env *env)
 {
     sim_release(env, p->txn.offsets.bytes);
     p->txn.offsets = (struct kafka_out){0};
+}
+
+static void fail(struct kafka_producer *p, struct sim_env *env, int error)
+{
+    sim_log(env, "the producer fails: %s", kafka_error_name(error));
+    p->phase = KAFKA_PRODUCER_FAILED;
+    p->error = error;
+    p->committed = false;
+    forget_offsets(p, env);
+    kafka_channel_pause(&p->txn.group, env);
 }
 
 /* After an error no more records are sent; after a fatal one no answers are awaited either. */
@@ -110,6 +123,10 @@ static void end_transaction(struct kafka_producer *p, struct sim_env *env)
 
 void kafka_producer_txn_advance(struct kafka_producer *p, struct sim_env *env)
 {
+    if (p->error == KAFKA_EXPIRED && p->unresolved && p->phase != KAFKA_PRODUCER_FAILED &&
+        !has_rule(p, KAFKA_RULE_EPOCH_BUMP)) {
+        fail(p, env, p->error);
+    }
     if (p->error) {
         drop_batches(p, env);
     }
@@ -130,16 +147,6 @@ void kafka_producer_txn_advance(struct kafka_producer *p, struct sim_env *env)
 
 /* ---- Answers ------------------------------------------------------------------------------- */
 
-static void fail(struct kafka_producer *p, struct sim_env *env, int error)
-{
-    sim_log(env, "the producer fails: %s", kafka_error_name(error));
-    p->phase = KAFKA_PRODUCER_FAILED;
-    p->error = error;
-    p->committed = false;
-    forget_offsets(p, env);
-    kafka_channel_pause(&p->txn.group, env);
-}
-
 static void take_answer(struct kafka_producer *p, struct sim_env *env, struct node_in *in)
 {
     struct kafka_producer_txn *t = &p->txn;
@@ -150,7 +157,7 @@ static void take_answer(struct kafka_producer *p, struct sim_env *env, struct no
     }
     p->id = id;
     p->epoch = kafka_take32(in);
-    t->version = (uint32_t)kafka_take32(in);
+    t->version = knows_version_2(p) ? (uint32_t)kafka_take32(in) : 1;
     if (t->channel.message == KAFKA_ADD_OFFSETS_TO_TXN) {
         t->group_added = true;
     } else if (t->channel.message == KAFKA_INIT_PRODUCER_ID) {

@@ -38,6 +38,7 @@ static void try_again(struct kafka_producer *p, struct sim_env *env, struct kafk
     batch->due_ns = sim_monotonic_ns(env) +
                     kafka_backoff_ns(&p->routes.connections, env, counted > 0 ? counted - 1 : 0);
     kafka_producer_wake_at(p, env, batch->due_ns);
+    kafka_producer_expire_at(p, env, expiry_ns(p, env, batch));
 }
 
 /* ---- Sequence numbers ---------------------------------------------------------------------- */

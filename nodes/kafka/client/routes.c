@@ -18,6 +18,7 @@ static void ask(struct kafka_routes *routes, struct sim_env *env)
     const char *names = sim_setting_text(env, routes->setting);
     const uint32_t broker = kafka_connect_any(n, env);
     routes->asking = true;
+    routes->due = false;
     routes->connects = broker == SIM_NOBODY;
     if (routes->connects) {
         return;
@@ -53,7 +54,8 @@ static void ask_soon(struct kafka_routes *routes, struct sim_env *env)
         kafka_backoff_ns(&routes->connections, env,
                          routes->count > 0 && routes->repeats > 0 ? routes->repeats - 1 : 0);
     routes->asking = true;
-    sim_timer_set(env, routes->timer, pause_ns > since_ns ? pause_ns - since_ns : 0);
+    routes->due = pause_ns <= since_ns;
+    sim_timer_set(env, routes->timer, routes->due ? 0 : pause_ns - since_ns);
 }
 
 void kafka_routes_doubt(struct kafka_routes *routes, struct sim_env *env)
@@ -164,7 +166,7 @@ static bool has_dead_leader(const struct kafka_routes *routes)
 static void plan_next_request(struct kafka_routes *routes, struct sim_env *env)
 {
     const uint64_t age_ns = kafka_ms(env, KAFKA_CLIENT_METADATA_AGE);
-    routes->asking = routes->connects = false;
+    routes->asking = routes->connects = routes->due = false;
     if (routes->awaited != 0 || age_ns <= kafka_ms(env, KAFKA_CLIENT_BACKOFF)) {
         routes->repeats = routes->awaited ? routes->repeats : 0;
         ask_soon(routes, env);

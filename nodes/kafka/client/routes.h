@@ -20,6 +20,7 @@ struct kafka_routes {
     bool asking;
     bool in_flight;           /* The timer waits for an answer, not for the end of a backoff. */
     bool connects;            /* The request is due, but no connection is ready. */
+    bool due;                 /* Its timer fires at this instant. */
     uint32_t repeats;         /* Requests since the last answer with news. */
     uint64_t answered_ns;     /* When the last one ended. */
     uint32_t asked;           /* The broker asked last, */

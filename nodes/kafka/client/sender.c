@@ -62,6 +62,7 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
     const struct kafka_batch sent = {
         .count = batch->count,
         .flags = (p->transactional ? KAFKA_BATCH_TRANSACTIONAL : 0u) |
+                 (p->txn.version == 1 ? KAFKA_BATCH_VERSION_1 : 0u) |
                  (batch->keys ? KAFKA_BATCH_KEYED : 0u),
         .producer = kafka_has_bug(p->bugs, KAFKA_M51_IDEMPOTENCE_SILENTLY_OFF) && !p->transactional
                         ? -1
@@ -173,13 +174,16 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
     const uint64_t now_ns = sim_monotonic_ns(env);
     uint64_t next_ns = SIM_NEVER;
     n->load_max = most < IN_FLIGHT_MAX ? (uint32_t)most : IN_FLIGHT_MAX;
-    kafka_producer_resolve(p);
     if (p->transactional) {
         kafka_producer_txn_advance(p, env);
     }
+    kafka_producer_resolve(p);
     if (is_idempotent(p, env) && p->id < 0) {
         kafka_producer_ask_for_id(p, env);
         return;
+    }
+    if (p->routes.due && !is_librdkafka(p)) {
+        return; /* The request for metadata goes first (NetworkClient.isReady). */
     }
     uint64_t ready = 0; /* The leaders of batches that are due. */
     for (uint32_t i = next_busy(p, 0); i < lane_count(p); i = next_busy(p, i + 1)) {
@@ -194,6 +198,12 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
         }
         while (kafka_connect(n, env, broker) && n->links[broker].load < n->load_max &&
                send_to(p, env, broker, &next_ns)) {
+            if (!is_librdkafka(p)) {
+                /* Java's Sender polls its sockets between two requests to a broker. So a batch
+                 * overtakes earlier ones only if their refusals have not arrived yet. */
+                next_ns = now_ns;
+                break;
+            }
         }
     }
     if (next_ns != SIM_NEVER) {

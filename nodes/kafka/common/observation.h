@@ -18,6 +18,7 @@ enum kafka_observed {
     KAFKA_SAW_RENUMBERING, /* batch: its leader could not tell whether it was written. */
     KAFKA_SAW_REFUSAL,     /* count */
     KAFKA_SAW_SPLIT,       /* batch, count: the records that it keeps. */
+    KAFKA_SAW_STOP,        /* Its application has ended after a fatal error. */
     KAFKA_SAW_TIMEOUT,     /* A request was given up, and may still arrive. */
     KAFKA_SAW_RETRY,       /* error: a batch is sent again after it. */
     KAFKA_SAW_FAILURE,     /* error: a batch is given up. */
@@ -46,7 +47,8 @@ enum kafka_trait {
     KAFKA_TRAIT_IDEMPOTENT = 4,
     KAFKA_TRAIT_PIPELINED = 8, /* More than one request may be in flight. */
     KAFKA_TRAIT_TRANSACTIONAL = 16,
-    KAFKA_TRAIT_SPLIT_OFF = 256, /* It is older than batches that were sent before it. */
+    KAFKA_TRAIT_SPLIT_OFF = 256,  /* It is older than batches that were sent before it. */
+    KAFKA_TRAIT_VERSION_1 = 2048, /* Its producer cannot use transaction.version 2. */
     KAFKA_TRAIT_READ_COMMITTED = 32,
     KAFKA_TRAIT_CONTINUES = 64,     /* No assignment, seek or reset since the last poll. */
     KAFKA_TRAIT_POLLED_AHEAD = 128, /* The application polled again before it had processed them. */

@@ -35,7 +35,7 @@ static const char *against_idempotence(const struct sim_plan_node *node)
                                                 : NULL;
 }
 
-/* Settings whose default is another one in a coarser unit. */
+/* Settings whose default is another one, often in a coarser unit. */
 static const struct {
     const char *setting;
     const char *coarser;
@@ -45,6 +45,7 @@ static const struct {
     {"log.retention.ms", "log.retention.minutes", 60000},
     {"log.roll.ms", "log.roll.hours", 3600000},
     {"log.flush.interval.ms", "log.flush.scheduler.interval.ms", 1},
+    {"zookeeper.connection.timeout.ms", "zookeeper.session.timeout.ms", 1},
 };
 
 struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index)
@@ -67,6 +68,10 @@ struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index
                               kafka_value(node, "max.in.flight.requests.per.connection") > 5;
         value = kafka_value(node, "transactional.id") >= 0 ||
                 (value && !too_many && !against_idempotence(node));
+    } else if (strcmp(name, "delivery.timeout.ms") == 0 && !librdkafka) {
+        /* KafkaProducer.configureDeliveryTimeout raises the default, but not a given value. */
+        const int64_t least = kafka_least_delivery_ms(node);
+        value = value > least ? value : least;
     } else if (strcmp(name, "enable.auto.commit") == 0) {
         value = kafka_value(node, "group.id") >= 0 && kafka_value(node, "transactional.id") < 0;
     } else if ((strcmp(name, "acks") == 0 || strcmp(name, "retries") == 0) &&

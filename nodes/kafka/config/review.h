@@ -19,6 +19,9 @@ void kafka_review_client_topics(const struct sim_plan *plan, uint32_t group,
 /* The settings of the producer and the consumer that a kind embeds. */
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review);
 
+/* linger.ms + request.timeout.ms, the least delivery.timeout.ms of a Java producer. */
+int64_t kafka_least_delivery_ms(const struct sim_plan_node *node);
+
 /* librdkafka.c */
 extern const struct sim_dialect kafka_librdkafka;
 extern const struct sim_alias kafka_client_aliases[];

@@ -20,6 +20,12 @@ static void review_limits(const struct sim_plan *plan, const struct sim_plan_nod
     }
 }
 
+int64_t kafka_least_delivery_ms(const struct sim_plan_node *node)
+{
+    const int64_t sum = kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms");
+    return sum < INT32_MAX ? sum : INT32_MAX;
+}
+
 static void review_producer(const struct sim_plan *plan, const struct sim_plan_node *node,
                             struct sim_review *review)
 {
@@ -42,6 +48,11 @@ static void review_producer(const struct sim_plan *plan, const struct sim_plan_n
         review_limits(plan, node, review, "INVALID_TRANSACTION_TIMEOUT", "transaction.timeout.ms",
                       "", "transaction.max.timeout.ms");
     }
+    if (idempotent && plan->duration_ns >= 86400 * SIM_S) {
+        review->warn(
+            review, "enable.idempotence",
+            "the model's producer ids never expire; Kafka forgets an idle one after a day");
+    }
     if (kafka_is_librdkafka(node)) {
         return;
     }
@@ -49,8 +60,7 @@ static void review_producer(const struct sim_plan *plan, const struct sim_plan_n
         kafka_refuse(review, "batch.size",
                      "IllegalArgumentException: a batch must fit into buffer.memory");
     }
-    if (kafka_value(node, "delivery.timeout.ms") <
-        kafka_value(node, "linger.ms") + kafka_value(node, "request.timeout.ms")) {
+    if (kafka_value(node, "delivery.timeout.ms") < kafka_least_delivery_ms(node)) {
         kafka_refuse(
             review, "delivery.timeout.ms",
             "ConfigException: delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
@@ -134,9 +144,53 @@ static void review_consumer(const struct sim_plan *plan, const struct sim_plan_n
     }
 }
 
+/* Settings that older Java clients do not have. */
+static const struct {
+    const char *setting;
+    uint32_t release;
+} later[] = {{"delivery.timeout.ms", 201},
+             {"client.rack", 203},
+             {"partitioner.adaptive.partitioning.enable", 303},
+             {"retry.backoff.max.ms", 307}};
+
+/* Pairs of versions that cannot talk, and rules of old versions that the model lacks. */
+static void review_versions(const struct sim_plan *plan, const struct sim_plan_node *node,
+                            struct sim_review *review)
+{
+    const struct sim_plan_node *broker =
+        sim_group_node(plan, (uint32_t)kafka_value(node, "bootstrap.servers"));
+    const uint32_t theirs = kafka_release(kafka_value(broker, "kafka.version"));
+    const uint32_t own =
+        kafka_is_librdkafka(node) ? 399 : kafka_release(kafka_value(node, "kafka.version"));
+    const uint32_t older = own < theirs ? own : theirs;
+    if (older < 201 && (own >= 400 || theirs >= 400)) {
+        kafka_refuse(
+            review, "kafka.version",
+            "UNSUPPORTED_VERSION: Kafka 4 works only with brokers and clients from 2.1 on");
+    }
+    for (size_t i = 0; i < sizeof later / sizeof *later; i++) {
+        const uint32_t index = sim_setting_named(node->kind, later[i].setting);
+        if (own < later[i].release && index != SIM_NOBODY &&
+            node->settings[index].low != sim_setting_standard(node, index).low) {
+            review->warn(review, later[i].setting, "a client of this kafka.version ignores this");
+        }
+    }
+    if (older < 205 && kafka_value(node, "enable.idempotence") > 0) {
+        review->warn(review, "kafka.version",
+                     "the model closes gaps in sequence numbers and fences the offsets of "
+                     "transactions as Kafka does only from 2.5 on (KIP-360, KIP-447)");
+    }
+    if (own < 10 && theirs >= 10 && kafka_value(node, "group.protocol") >= 0) {
+        review->warn(review, "kafka.version",
+                     "the model lets this consumer fetch an oversized record, at which Kafka's "
+                     "would stop (KIP-74)");
+    }
+}
+
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
+    review_versions(plan, node, review);
     if (kafka_is_librdkafka(node)) {
         kafka_review_librdkafka(node, review);
     }

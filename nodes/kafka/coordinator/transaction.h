@@ -29,7 +29,7 @@ struct kafka_transaction {
     int32_t epoch;      /* -1: none yet. */
     int32_t last_epoch; /* The previous one, if its owner may still use it; -1. */
     uint32_t state;     /* enum kafka_transaction_state */
-    uint32_t version;   /* 1 or 2 */
+    uint32_t version;   /* Of the last EndTxn: 1 or 2. */
 };
 
 /* Its outcome is decided, and its markers are being written. */

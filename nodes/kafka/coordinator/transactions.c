@@ -27,11 +27,7 @@ static struct kafka_txn *txn_of(const struct kafka_context *x, uint64_t id)
         return NULL;
     }
     j->txns[j->txn_count] =
-        (struct kafka_txn){.id = id,
-                           .now = {.producer = -1,
-                                   .epoch = -1,
-                                   .last_epoch = -1,
-                                   .version = kafka_transaction_version(x->b, x->env)}};
+        (struct kafka_txn){.id = id, .now = {.producer = -1, .epoch = -1, .last_epoch = -1}};
     return &j->txns[j->txn_count++];
 }
 
@@ -62,7 +58,7 @@ static bool change(const struct kafka_context *x, struct kafka_txn *t,
     kafka_put64(&record, next->producer);
     kafka_put32(&record, next->epoch);
     kafka_put32(&record, next->last_epoch);
-    kafka_put32(&record, (int32_t)next->state);
+    kafka_put32(&record, (int32_t)(next->version << 16 | next->state));
     kafka_put32(&record, (int32_t)t->timeout_ms);
     kafka_put64(&record,
                 (int64_t)(t->now.state == KAFKA_TXN_ONGOING ? t->begun_ns : sim_wall_ns(x->env)));
@@ -90,7 +86,8 @@ static void send_marker(const struct kafka_context *x, const struct kafka_txn *t
     }
     uint8_t value[8];
     const struct kafka_batch marker = {.count = 1,
-                                       .flags = KAFKA_BATCH_TRANSACTIONAL | KAFKA_BATCH_CONTROL,
+                                       .flags = KAFKA_BATCH_TRANSACTIONAL | KAFKA_BATCH_CONTROL |
+                                                (t->now.version == 1 ? KAFKA_BATCH_VERSION_1 : 0u),
                                        .producer = t->now.producer,
                                        .producer_epoch = t->now.epoch,
                                        .sequence = kafka_journal_replica(x)->leader_epoch,
@@ -214,7 +211,9 @@ void kafka_txn_replay(const struct kafka_context *x, struct node_in *record)
     t->now.producer = kafka_take64(record);
     t->now.epoch = kafka_take32(record);
     t->now.last_epoch = kafka_take32(record);
-    t->now.state = (uint32_t)kafka_take32(record);
+    const uint32_t word = (uint32_t)kafka_take32(record);
+    t->now.version = word >> 16;
+    t->now.state = word & UINT16_MAX;
     t->timeout_ms = (uint32_t)kafka_take32(record);
     t->begun_ns = (uint64_t)kafka_take64(record);
     t->pending = false;
@@ -244,7 +243,7 @@ static int grant(const struct kafka_context *x, struct kafka_txn *t, const struc
     struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
     kafka_put64(&out, next->producer);
     kafka_put32(&out, next->epoch);
-    kafka_put32(&out, (int32_t)next->version);
+    kafka_put32(&out, (int32_t)kafka_transaction_version(x->b, x->env));
     if (next->state == t->now.state && next->epoch == t->now.epoch && node_left(&added) == 0) {
         kafka_reply(x, &call->caller, KAFKA_NONE, &out);
     } else if (change(x, t, next, added)) {
@@ -329,6 +328,7 @@ int kafka_txn_asked(const struct kafka_context *x, struct kafka_call *call)
         return add_partitions(x, t, call, call->in, flag);
     }
     struct kafka_transaction next = t->now;
+    next.version = (uint32_t)kafka_take32(&call->in); /* The client decides. */
     const int error = kafka_txn_end(&next, call->keyed.epoch, flag);
     return error ? error : grant(x, t, call, &next, (struct node_in){0});
 }

@@ -17,6 +17,7 @@ struct kafka_held {
     struct kafka_out request;    /* Owned. */
     struct kafka_keyed producer; /* With the number of the open AddPartitionsToTxn, or 0. */
     int32_t coordinator;         /* The broker that was asked. */
+    bool adds;                   /* The producer uses version 2. */
     uint32_t attempts;
     bool outdated;   /* The transaction may have ended since the coordinator was asked. */
     uint64_t due_ns; /* Of the next attempt, or the end of this one. */
@@ -38,8 +39,8 @@ static void note_partition(struct kafka_broker *b, struct sim_env *env,
     }
 }
 
-/* The producer of a request; its key is 0 without a transaction. Adds the partitions in which the
- * transaction is not open yet to `unverified`, unless that is NULL. */
+/* The producer of a request. Its key is 0 without a transaction, and its number 1 with version 1.
+ * Adds the partitions in which the transaction is not open yet to `unverified`, unless NULL. */
 static struct kafka_keyed inspect(struct kafka_broker *b, struct sim_env *env, uint32_t message,
                                   struct node_in in, struct kafka_out *unverified)
 {
@@ -62,6 +63,7 @@ static struct kafka_keyed inspect(struct kafka_broker *b, struct sim_env *env, u
         if (!kafka_batch_read(&in, &batch)) {
             break;
         }
+        producer.number = (batch.flags & KAFKA_BATCH_VERSION_1) != 0;
         producer.id = batch.producer;
         producer.epoch = batch.producer_epoch;
         note_partition(b, env, &producer, partition, unverified);
@@ -70,11 +72,10 @@ static struct kafka_keyed inspect(struct kafka_broker *b, struct sim_env *env, u
 }
 
 /* Older producers would not retry a coordinator's errors, so the leader translates them. */
-static int produce_error(const struct kafka_broker *b, const struct sim_env *env, int error)
+static int produce_error(int error)
 {
     return error == KAFKA_COORDINATOR_NOT_AVAILABLE || error == KAFKA_NOT_COORDINATOR ||
-                   error == KAFKA_COORDINATOR_LOAD_IN_PROGRESS ||
-                   (error == KAFKA_CONCURRENT_TRANSACTIONS && kafka_transaction_version(b, env) < 2)
+                   error == KAFKA_COORDINATOR_LOAD_IN_PROGRESS
                ? KAFKA_NOT_ENOUGH_REPLICAS
                : error;
 }
@@ -83,7 +84,7 @@ static void pass_on(struct kafka_broker *b, struct sim_env *env, const struct si
                     int error)
 {
     if (event->message_kind == KAFKA_PRODUCE) {
-        kafka_produce_verified(b, env, event, produce_error(b, env, error));
+        kafka_produce_verified(b, env, event, produce_error(error));
     } else if (error) {
         const struct kafka_caller caller = {event->from, event->message_kind,
                                             (int32_t)sim_get32(event->data)};
@@ -105,7 +106,9 @@ static void release(struct kafka_broker *b, struct sim_env *env, uint32_t i, int
                                     .size_bytes = held.request.size};
     c->held_count--;
     memmove(c->held + i, c->held + i + 1, (c->held_count - i) * sizeof held);
-    pass_on(b, env, &event, error);
+    const bool too_new =
+        error == KAFKA_CONCURRENT_TRANSACTIONS && !held.adds && held.message == KAFKA_PRODUCE;
+    pass_on(b, env, &event, too_new ? KAFKA_NOT_ENOUGH_REPLICAS : error);
     sim_release(env, held.request.bytes);
 }
 
@@ -127,7 +130,7 @@ static bool ask(struct kafka_broker *b, struct sim_env *env, struct kafka_held *
     held->attempts++;
     held->due_ns = sim_monotonic_ns(env) + ANSWER_NS;
     kafka_put_keyed(&out, &held->producer);
-    kafka_put32(&out, kafka_transaction_version(b, env) < 2);
+    kafka_put32(&out, !held->adds);
     const uint32_t header = out.size;
     (void)inspect(b, env, held->message, node_in(held->request.bytes, held->request.size), &out);
     if (out.size == header || held->coordinator < 0) {
@@ -179,10 +182,11 @@ void kafka_verify(struct kafka_broker *b, struct sim_env *env, const struct sim_
     struct kafka_coordinator *c = &b->coordinator;
     struct kafka_keyed producer =
         inspect(b, env, event->message_kind, node_in(event->data, event->size_bytes), NULL);
-    const bool verifies = producer.key && (kafka_transaction_version(b, env) >= 2 ||
-                                           (kafka_has_rule(b->rules, KAFKA_RULE_TXN_VERIFICATION) &&
-                                            sim_setting(env, KAFKA_SET_TXN_VERIFICATION) &&
-                                            !kafka_has_bug(b->bugs, KAFKA_M45_HANGING_TXN)));
+    const bool adds = producer.number == 0;
+    const bool verifies =
+        producer.key && (adds || (kafka_has_rule(b->rules, KAFKA_RULE_TXN_VERIFICATION) &&
+                                  sim_setting(env, KAFKA_SET_TXN_VERIFICATION) &&
+                                  !kafka_has_bug(b->bugs, KAFKA_M45_HANGING_TXN)));
     if (!verifies) {
         pass_on(b, env, event, KAFKA_NONE);
     } else if (node_grow(env, &c->held, &c->held_capacity, c->held_count, sizeof *c->held)) {
@@ -191,7 +195,8 @@ void kafka_verify(struct kafka_broker *b, struct sim_env *env, const struct sim_
             (struct kafka_held){.node = event->from,
                                 .message = event->message_kind,
                                 .request = kafka_message_copy(env, event->data, event->size_bytes),
-                                .producer = producer};
+                                .producer = producer,
+                                .adds = adds};
         kafka_verification_tick(b, env);
     }
 }
@@ -206,8 +211,9 @@ void kafka_verified(struct kafka_broker *b, struct sim_env *env, const struct si
         if (held->producer.number != number) {
             continue;
         }
-        if (error ? error == KAFKA_CONCURRENT_TRANSACTIONS && held->attempts <= ATTEMPTS
-                  : held->outdated) {
+        if (error
+                ? error == KAFKA_CONCURRENT_TRANSACTIONS && held->adds && held->attempts <= ATTEMPTS
+                : held->outdated) {
             held->producer.number = 0;
             held->due_ns = sim_monotonic_ns(env) + (error ? BACKOFF_NS : 0);
         } else {

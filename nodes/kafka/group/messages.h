@@ -14,12 +14,13 @@
  *     ConsumerGroupHeartbeat  subscription -> member epoch 4 | interval ms 4 | set | outdated 4
  *     OffsetCommit            offsets
  *     OffsetFetch             topics | set -> offsets
- *     TxnOffsetCommit         the transaction's struct kafka_keyed | offsets
+ *     TxnOffsetCommit         the transaction's struct kafka_keyed, with the number 1 for
+ *                             transaction.version 1 | offsets
  *
  *     InitProducerId          timeout ms 4 -> producer
  *     AddPartitionsToTxn      1 to verify only 4 | partition 4... -> producer
  *     AddOffsetsToTxn         hash of the group 4 -> producer
- *     EndTxn                  1 to commit 4 -> producer
+ *     EndTxn                  1 to commit 4 | transaction.version 4 -> producer
  *
  *     offsets   (partition 4 | offset 8)...
  *     producer  producer id 8 | epoch 4 | transaction.version 4

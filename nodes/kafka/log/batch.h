@@ -24,7 +24,8 @@ enum kafka_batch_flag {
     KAFKA_BATCH_TRANSACTIONAL = 1,
     KAFKA_BATCH_CONTROL = 2,
     KAFKA_BATCH_KEYED = 4,
-    KAFKA_BATCH_CLEANED = 8 /* The cleaner has passed it, so there may be a gap before it. */
+    KAFKA_BATCH_CLEANED = 8,   /* The cleaner has passed it, so there may be a gap before it. */
+    KAFKA_BATCH_VERSION_1 = 16 /* Of its transaction. In Kafka the request's version says so. */
 };
 
 #define KAFKA_REMOVED UINT64_MAX

@@ -157,7 +157,7 @@ const struct capture_api capture_apis[KAFKA_MESSAGE_COUNT] = {
                                   .request = {KEYED " 4:group", TRANSACTION "name:group"},
                                   .response = {PRODUCER, THROTTLE "i16:error"}},
     [KAFKA_END_TXN] = {.id = {26, 1, false},
-                       .request = {KEYED " 4:commit", TRANSACTION "i8:commit"},
+                       .request = {KEYED " 4:commit 4:version", TRANSACTION "i8:commit"},
                        .response = {PRODUCER, THROTTLE "i16:error"}},
     [KAFKA_WRITE_TXN_MARKERS] =
         {.id = {27, 0, false},

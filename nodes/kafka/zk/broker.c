@@ -51,7 +51,7 @@ static void registration_read(struct kafka_broker *b, struct sim_env *env,
     if (stat->owner != z->client.session) {
         if (!z->blocked) {
             sim_log(env, "NodeExistsException: the broker cannot register until its previous "
-                         "session expires");
+                         "session expires; Kafka exits here, and the model retries");
         }
         z->blocked = true;
         sim_timer_set(env, z->timers + KAFKA_ZK_TIMER_REGISTER, REGISTER_RETRY_NS);
@@ -133,6 +133,7 @@ static void take_news(struct kafka_broker *b, struct sim_env *env, const struct 
         return;
     }
     if (news->kind == ZK_SESSION_STARTED) {
+        sim_timer_cancel(env, b->timers + KAFKA_TIMER_SHUTDOWN);
         register_broker(b, env);
     } else if (news->kind == ZK_SESSION_EXPIRED) {
         sim_log(env, "learns that its ZooKeeper session has expired");
