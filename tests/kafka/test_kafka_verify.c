@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "cli/common/command.h"
-#include "cli/verify/tally.h"
+#include "cli/kafka/verify/tally.h"
 
 enum { BROKER1 = 1, BROKER2, PRODUCER, CONSUMER };
 enum { BROKERS = 1, PRODUCERS, CONSUMERS };

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A node of `fallacy kafka verify`. Its node.properties has Kafka's settings, and its own ones after "fallacy.".
- * It reports events as lines "@ WHAT FIELD...", which cli/verify/figures.c reads.
+ * It reports events as lines "@ WHAT FIELD...", which cli/kafka/verify/figures.c reads.
  */
 final class Node {
     static final Random RANDOM = new Random(new SecureRandom().nextLong());

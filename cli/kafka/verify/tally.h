@@ -1,10 +1,10 @@
 /* The books of one run of real Kafka: kafka_run.c reads the nodes' lines, and figures.c counts.
  * Times are those of the run, partitions are numbered over all topics, and a value has its
  * producer's node and the time of its send(). */
-#ifndef CLI_VERIFY_TALLY_H
-#define CLI_VERIFY_TALLY_H
+#ifndef CLI_KAFKA_VERIFY_TALLY_H
+#define CLI_KAFKA_VERIFY_TALLY_H
 
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 
 struct verify_tally;
 

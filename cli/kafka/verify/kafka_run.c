@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/verify/tally.h"
+#include "cli/kafka/verify/tally.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"

@@ -1,7 +1,7 @@
 /* The model's measures, taken from the events of real nodes. docs/measures.md defines them. */
 #include <stdlib.h>
 
-#include "cli/verify/tally.h"
+#include "cli/kafka/verify/tally.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/metadata/topics.h"
 

@@ -7,8 +7,8 @@
  *     report.c           the comparison       situation.c   what the model takes from them
  *
  * The real nodes are in nodes/server/products/kafka/verify and nodes/server/products/librdkafka. */
-#ifndef CLI_VERIFY_VERIFY_H
-#define CLI_VERIFY_VERIFY_H
+#ifndef CLI_KAFKA_VERIFY_VERIFY_H
+#define CLI_KAFKA_VERIFY_VERIFY_H
 
 #include <limits.h>
 #include <stdio.h>
@@ -37,7 +37,7 @@ enum verify_role {
 
 enum verify_figure {
 #define FIGURE(symbol, ...) symbol,
-#include "cli/verify/figures.def"
+#include "cli/kafka/verify/figures.def"
     VERIFY_FIGURES
 };
 

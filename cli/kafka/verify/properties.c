@@ -2,7 +2,7 @@
  * default, so that Kafka uses its own defaults, and a wrong default shows. */
 #include <inttypes.h>
 
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/metadata/topics.h"
 #include "nodes/supervisor/machine.h"

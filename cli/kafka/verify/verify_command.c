@@ -4,7 +4,7 @@
 
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/interrupt.h"
 

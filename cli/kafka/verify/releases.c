@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "cli/common/shell_word.h"
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"
 #include "reports/base/errors.h"

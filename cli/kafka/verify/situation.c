@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 
 struct sim_value verify_drawn(const struct verify *v, const char *name)
 {

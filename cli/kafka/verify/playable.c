@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/apps/apps.h"
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/config/keys.h"

@@ -1,7 +1,7 @@
 /* The model's side: its figures, its producers' errors, and the topics that it creates. */
 #include <stdlib.h>
 
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/common/errors.h"
 #include "nodes/kafka/common/observation.h"
 #include "nodes/kafka/config/review.h"
@@ -13,7 +13,7 @@
 
 const struct verify_figure_info verify_figures[VERIFY_FIGURES] = {
 #define FIGURE(symbol, ...) [symbol] = {__VA_ARGS__},
-#include "cli/verify/figures.def"
+#include "cli/kafka/verify/figures.def"
 };
 
 void verify_run_init(struct verify_run *run, const struct sim_plan *plan)

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "cli/common/command.h"
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
 

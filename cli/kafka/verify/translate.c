@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "cli/common/shell_word.h"
-#include "cli/verify/verify.h"
+#include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/server/product.h"
 #include "reports/base/errors.h"
