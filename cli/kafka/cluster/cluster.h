@@ -135,11 +135,30 @@ void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, 
 
 /* ---- describe.c: to be called in this order ------------------------------------------------ */
 
+struct cluster_ids {                    /* As listed; -1 stands for a word that is no id. */
+    int32_t of[KAFKA_REPLICAS_MAX + 1]; /* Further ones are left out. */
+    uint32_t count;
+};
+
+struct cluster_row { /* Of a listing: a topic, or one of its partitions. */
+    uint32_t line;
+    const char *topic;
+    uint32_t stated; /* The topic's number of partitions; 0 in the row of a partition. */
+    int32_t number;
+    int32_t leader; /* Its id; -1: none. */
+    struct cluster_ids replicas, isr;
+};
+
+void cluster_add_id(struct cluster_ids *ids, int32_t id);
+/* Read "3,1,2", which may be empty; NULL is empty, too. */
+struct cluster_ids cluster_read_ids(const char *text);
 /* A line for each broker, with its id and its rack. */
 bool cluster_read_racks(struct cluster *c, const char *text);
 /* What `kafka-topics.sh --describe` prints, in any version and order. */
 bool cluster_read_topics(struct cluster *c, const char *text);
-/* Lines of the same form with the leader, ISR and ELR of known partitions. */
+/* The same for another tool's listing, which has no configs. */
+bool cluster_take_rows(struct cluster *c, const struct cluster_row *rows, uint32_t count);
+/* Lines in the form of kafka-topics.sh with the leader, ISR and ELR of known partitions. */
 bool cluster_read_states(struct cluster *c, const char *text);
 /* What `kafka-consumer-groups.sh --describe` prints. */
 bool cluster_read_groups(struct cluster *c, const char *text);

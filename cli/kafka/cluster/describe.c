@@ -82,20 +82,33 @@ static long number_in(const char *line, const char *name)
     return take_number(&at);
 }
 
-/* "3,1,2", or nothing. False unless they are different brokers of the cluster. */
-static bool read_ids(const struct cluster *c, const char *at, struct kafka_assignment *ids)
+void cluster_add_id(struct cluster_ids *ids, int32_t id)
 {
-    *ids = (struct kafka_assignment){0};
-    if (!at || strchr(BLANKS, *at) || strncmp(at, "N/A", 3) == 0) {
-        return true;
+    if (ids->count <= KAFKA_REPLICAS_MAX) {
+        ids->of[ids->count++] = id;
     }
-    do {
-        const int32_t place = cluster_place(c, take_number(&at));
-        if (place < 0 || !kafka_assign(ids, place)) {
-            return false;
-        }
-    } while (*at++ == ',');
-    return true;
+}
+
+struct cluster_ids cluster_read_ids(const char *text)
+{
+    struct cluster_ids ids = {0};
+    if (text && !strchr(BLANKS, *text) && strncmp(text, "N/A", 3) != 0) {
+        do {
+            cluster_add_id(&ids, (int32_t)take_number(&text));
+        } while (*text++ == ',');
+    }
+    return ids;
+}
+
+/* False unless they are different brokers of the cluster. */
+static bool place_ids(const struct cluster *c, struct cluster_ids ids, struct kafka_assignment *a)
+{
+    bool good = true;
+    *a = (struct kafka_assignment){0};
+    for (uint32_t i = 0; good && i < ids.count; i++) {
+        good = cluster_place(c, ids.of[i]) >= 0 && kafka_assign(a, cluster_place(c, ids.of[i]));
+    }
+    return good;
 }
 
 /* ---- Brokers ------------------------------------------------------------------------------- */
@@ -228,18 +241,22 @@ bool cluster_read_racks(struct cluster *c, const char *text)
     return true;
 }
 
-static bool collect_brokers(struct cluster *c, uint32_t line, char *text, void *context)
+static bool add_brokers(struct cluster *c, uint32_t line, struct cluster_ids ids)
 {
-    const char *at = find(text, "Isr") ? find(text, "Replicas") : NULL;
-    for (long id; (id = take_number(&at)) >= 0; at += *at == ',') {
-        if (cluster_place(c, id) < 0 && c->brokers[0].zone[0]) {
-            return cluster_fail(c, line, "broker %ld is missing in the file of --racks", id);
+    for (const int32_t *id = ids.of; id < ids.of + ids.count && *id >= 0; id++) {
+        if (cluster_place(c, *id) < 0 && c->brokers[0].zone[0]) {
+            return cluster_fail(c, line, "broker %d is missing in the file of --racks", *id);
         }
-        if (cluster_place(c, id) < 0 && !cluster_add_broker(c, line, id)) {
+        if (cluster_place(c, *id) < 0 && !cluster_add_broker(c, line, *id)) {
             return false;
         }
     }
     return true;
+}
+
+static bool collect_brokers(struct cluster *c, uint32_t line, char *text, void *context)
+{
+    return !find(text, "Isr") || add_brokers(c, line, cluster_read_ids(find(text, "Replicas")));
 }
 
 /* ---- Topics -------------------------------------------------------------------------------- */
@@ -351,57 +368,94 @@ static bool read_header(struct cluster *c, uint32_t line, const char *text,
 static kafka_set brokers_in(const struct cluster *c, const char *line, const char *name)
 {
     struct kafka_assignment ids;
-    return read_ids(c, find(line, name), &ids) ? ids.set : 0;
+    return place_ids(c, cluster_read_ids(find(line, name)), &ids) ? ids.set : 0;
 }
 
-static bool read_state(struct cluster *c, uint32_t line, const char *text,
+/* A leader that is neither an id nor "none" becomes -2, which no ISR has. */
+static struct cluster_row row_of(uint32_t line, const char *text)
+{
+    const char *leader = find(text, "Leader");
+    const bool none = leader && (strncmp(leader, "none", 4) == 0 || strncmp(leader, "-1", 2) == 0);
+    const long id = take_number(&leader);
+    return (struct cluster_row){.line = line,
+                                .number = (int32_t)number_in(text, "Partition"),
+                                .leader = id >= 0 || none ? (int32_t)id : -2,
+                                .replicas = cluster_read_ids(find(text, "Replicas")),
+                                .isr = cluster_read_ids(find(text, "Isr"))};
+}
+
+/* `text` has the fields that only kafka-topics.sh prints. */
+static bool take_state(struct cluster *c, const struct cluster_row *row, const char *text,
                        struct cluster_partition *partition)
 {
     struct kafka_partition_info *p = &partition->info;
     struct kafka_assignment isr;
     struct kafka_assignment elr;
-    const char *leader = find(text, "Leader");
-    if (!read_ids(c, find(text, "Isr"), &isr) || !read_ids(c, find(text, "Elr"), &elr) ||
+    if (!place_ids(c, row->isr, &isr) || !place_ids(c, cluster_read_ids(find(text, "Elr")), &elr) ||
         ((isr.set | elr.set) & ~kafka_partition_replicas(p))) {
-        return cluster_fail(c, line, "Isr and Elr must list replicas of the partition; " CUT_OFF);
+        return cluster_fail(c, row->line,
+                            "Isr and Elr must list replicas of the partition; " CUT_OFF);
     }
     partition->optional =
         (brokers_in(c, text, "Adding Replicas") | brokers_in(c, text, "Observers")) &
         ~brokers_in(c, text, "Offline");
     p->isr = isr.set;
     p->elr = c->elr ? elr.set : 0;
-    p->leader = cluster_place(c, number_in(text, "Leader"));
+    p->leader = cluster_place(c, row->leader);
     p->last_known = p->leader < 0 ? cluster_place(c, number_in(text, "LastKnownElr")) : -1;
-    return (p->isr & kafka_bit(p->leader)) ||
-           (leader && (strncmp(leader, "none", 4) == 0 || strncmp(leader, "-1", 2) == 0)) ||
-           cluster_fail(c, line, "expected a Leader that is in the Isr, or none; " CUT_OFF);
+    return (p->isr & kafka_bit(p->leader)) || row->leader == -1 ||
+           cluster_fail(c, row->line, "expected a Leader that is in the Isr, or none; " CUT_OFF);
+}
+
+static bool take_partition(struct cluster *c, const struct cluster_row *row, const char *text,
+                           struct cluster_topic *topic)
+{
+    struct kafka_assignment replicas;
+    if (row->number < 0) {
+        return cluster_fail(c, row->line, "the line has no Partition; " CUT_OFF);
+    }
+    if (!place_ids(c, row->replicas, &replicas) || replicas.count == 0) {
+        return cluster_fail(c, row->line, "Replicas: expected 1 to %d different broker ids",
+                            KAFKA_REPLICAS_MAX);
+    }
+    if (c->partition_count == KAFKA_PARTITIONS_MAX) {
+        return cluster_fail(c, row->line, "too many partitions; the limit is %d",
+                            KAFKA_PARTITIONS_MAX);
+    }
+    cluster_add_partition(c, (uint32_t)row->number, &replicas);
+    struct cluster_partition *p = &c->partitions[c->partition_count - 1];
+    p->info.topic = (uint32_t)(topic - c->topics);
+    topic->count++;
+    c->elr = c->elr || (find(text, "Elr") && *find(text, "Elr") != 'N');
+    return take_state(c, row, text, p);
 }
 
 static bool read_partition(struct cluster *c, uint32_t line, const char *text,
                            struct cluster_topic *topic)
 {
-    static const char *const needed[] = {"Partition", "Leader", "Replicas", "Isr"};
-    struct kafka_assignment replicas;
-    for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
-        if (!find(text, needed[i]) || number_in(text, "Partition") < 0) {
+    static const char *const needed[] = {"Leader", "Replicas", "Isr"};
+    const struct cluster_row row = row_of(line, text);
+    for (size_t i = 0; row.number >= 0 && i < sizeof needed / sizeof *needed; i++) {
+        if (!find(text, needed[i])) {
             return cluster_fail(c, line, "the line has no %s; " CUT_OFF, needed[i]);
         }
     }
-    if (!read_ids(c, find(text, "Replicas"), &replicas) || replicas.count == 0) {
-        return cluster_fail(c, line, "Replicas: expected 1 to %d different broker ids",
-                            KAFKA_REPLICAS_MAX);
+    return take_partition(c, &row, text, topic);
+}
+
+/* The topic whose name is at `at`, which is added if it is new; NULL if there is no name. */
+static struct cluster_topic *take_topic(struct cluster *c, uint32_t line, const char *at)
+{
+    char name[KAFKA_TOPIC_NAME] = "";
+    if (!read_name(c, line, at, name)) {
+        return NULL;
     }
-    if (c->partition_count == KAFKA_PARTITIONS_MAX) {
-        return cluster_fail(c, line, "too many partitions; the limit is %d", KAFKA_PARTITIONS_MAX);
+    struct cluster_topic *topic = cluster_topic(c, name);
+    if (!topic) {
+        topic = cluster_append(&c->topics, &c->topic_count, sizeof *topic);
+        memcpy(topic->name, name, sizeof name);
     }
-    struct cluster_partition *p = cluster_append(&c->partitions, &c->partition_count, sizeof *p);
-    p->number = (uint32_t)number_in(text, "Partition");
-    p->info.topic = (uint32_t)(topic - c->topics);
-    p->info.replica_count = replicas.count;
-    memcpy(p->info.replicas, replicas.replicas, sizeof replicas.replicas);
-    topic->count++;
-    c->elr = c->elr || (find(text, "Elr") && *find(text, "Elr") != 'N');
-    return read_state(c, line, text, p);
+    return topic;
 }
 
 /* "[ops@host kafka]$", "ops@host:~$ exit", "bash-5.1#" or "PS C:\kafka>" */
@@ -421,22 +475,15 @@ static bool is_harmless(const struct cluster *c, const char *text)
 
 static bool read_line(struct cluster *c, uint32_t line, char *text, void *context)
 {
-    char name[KAFKA_TOPIC_NAME] = "";
     if (!find(text, "Topic") && !find(text, "Isr")) {
         return is_harmless(c, text) ||
                cluster_fail(
                    c, line,
                    "expected a topic or a partition; did the tool fail, or is a line wrapped?");
     }
-    if (!read_name(c, line, find(text, "Topic"), name)) {
-        return false;
-    }
-    struct cluster_topic *topic = cluster_topic(c, name);
-    if (!topic) {
-        topic = cluster_append(&c->topics, &c->topic_count, sizeof *topic);
-        memcpy(topic->name, name, sizeof name);
-    }
-    return (find(text, "PartitionCount") ? read_header : read_partition)(c, line, text, topic);
+    struct cluster_topic *topic = take_topic(c, line, find(text, "Topic"));
+    return topic &&
+           (find(text, "PartitionCount") ? read_header : read_partition)(c, line, text, topic);
 }
 
 static int by_topic_and_number(const void *left, const void *right)
@@ -490,6 +537,33 @@ static void infer_health(struct cluster *c)
     }
 }
 
+static bool end_listing(struct cluster *c)
+{
+    if (c->partition_count == 0) {
+        return cluster_fail(
+            c, 0, "there is no partition; expected what `kafka-topics.sh --describe` prints");
+    }
+    qsort(c->partitions, c->partition_count, sizeof *c->partitions, by_topic_and_number);
+    infer_health(c);
+    return is_whole(c);
+}
+
+bool cluster_take_rows(struct cluster *c, const struct cluster_row *rows, uint32_t count)
+{
+    bool good = true;
+    for (uint32_t i = 0; good && i < count; i++) {
+        good = add_brokers(c, rows[i].line, rows[i].replicas);
+    }
+    for (const struct cluster_row *row = rows; good && row < rows + count; row++) {
+        struct cluster_topic *topic = take_topic(c, row->line, row->topic);
+        good = topic && (row->stated || take_partition(c, row, "", topic));
+        if (good && row->stated) {
+            topic->stated = row->stated;
+        }
+    }
+    return good && end_listing(c);
+}
+
 bool cluster_read_topics(struct cluster *c, const char *text)
 {
     if (!cluster_each_line(c, text, collect_brokers, NULL) ||
@@ -497,8 +571,7 @@ bool cluster_read_topics(struct cluster *c, const char *text)
         return false;
     }
     if (c->partition_count == 0) {
-        return cluster_fail(
-            c, 0, "there is no partition; expected what `kafka-topics.sh --describe` prints");
+        return end_listing(c);
     }
     const struct kafka_partition_info *last = &c->partitions[c->partition_count - 1].info;
     if (isdigit((unsigned char)text[strlen(text) - 1]) &&
@@ -509,9 +582,7 @@ bool cluster_read_topics(struct cluster *c, const char *text)
     if (newline && find(newline + 1, "Configs")) {
         return cluster_fail(c, 0, "the last line has Configs and no newline; " CUT_OFF);
     }
-    qsort(c->partitions, c->partition_count, sizeof *c->partitions, by_topic_and_number);
-    infer_health(c);
-    return is_whole(c);
+    return end_listing(c);
 }
 
 static bool read_state_line(struct cluster *c, uint32_t line, char *text, void *context)
@@ -519,9 +590,9 @@ static bool read_state_line(struct cluster *c, uint32_t line, char *text, void *
     char name[KAFKA_TOPIC_NAME];
     const struct cluster_topic *topic =
         read_name(c, line, find(text, "Topic"), name) ? cluster_topic(c, name) : NULL;
-    const uint32_t number = (uint32_t)number_in(text, "Partition");
-    return (topic && number < topic->count &&
-            read_state(c, line, text, &c->partitions[topic->first + number])) ||
+    const struct cluster_row row = row_of(line, text);
+    return (topic && (uint32_t)row.number < topic->count &&
+            take_state(c, &row, text, &c->partitions[topic->first + (uint32_t)row.number])) ||
            cluster_fail(c, 0, "imported.partition.states does not match the topics: %.300s", text);
 }
 

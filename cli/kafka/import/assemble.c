@@ -18,11 +18,19 @@ static bool complain(const struct cluster *c, const char *file, uint32_t line)
     return errors_in(file, line, "%s", c->problem);
 }
 
-static bool read_text(struct cluster *c, struct survey_text input, bool has_lines,
+static bool read_text(struct cluster *c, struct survey_text input,
                       bool (*read)(struct cluster *, const char *))
 {
-    return !input.file || read(c, input.text) ||
-           complain(c, input.file, has_lines ? c->problem_line : 0);
+    return !input.file || read(c, input.text) || complain(c, input.file, c->problem_line);
+}
+
+static bool read_listing(const struct survey *s, struct cluster *c)
+{
+    if (s->listing.text || !s->listing.file) {
+        return read_text(c, s->listing, cluster_read_topics);
+    }
+    return cluster_take_rows(c, s->rows, s->row_count) ||
+           complain(c, s->listing.file, c->problem_line);
 }
 
 /* ---- Brokers ------------------------------------------------------------------------------- */
@@ -367,7 +375,7 @@ static void assume_configs(struct survey *s, struct cluster *c, uint32_t first)
                    "unclean elections. With 1 they refuse fewer writes but can lose more "
                    "records, and with 3 they refuse more; add the output of `kafka-configs.sh "
                    "--describe --all --entity-type topics`.");
-        } else if (s->listing_lacks_configs && s->topic_count == 0) {
+        } else if (s->rows && s->topic_count == 0) {
             SURVEY_ASSUME(s,
                           "kcat prints no configs, so no topic is assumed to have its own " MIN_ISR
                           " or unclean elections; add the output of `kafka-configs.sh --describe "
@@ -378,7 +386,7 @@ static void assume_configs(struct survey *s, struct cluster *c, uint32_t first)
 
 static bool take_topics(struct survey *s, struct cluster *c)
 {
-    const uint32_t described = s->listing_lacks_configs ? 0 : c->topic_count;
+    const uint32_t described = s->rows ? 0 : c->topic_count;
     for (int declared = 1; declared >= 0; declared--) {
         for (uint32_t i = 0; i < s->topic_count; i++) {
             if (s->topics[i].declared == declared && !take_topic(s, c, &s->topics[i])) {
@@ -395,12 +403,11 @@ static bool take_topics(struct survey *s, struct cluster *c)
 
 bool survey_assemble(struct survey *s, struct cluster *c, const char *version)
 {
-    if (!strimzi_read(s) || !read_text(c, s->racks, true, cluster_read_racks) ||
-        !add_brokers(s, c) ||
-        !read_text(c, s->listing, !s->listing_lacks_lines, cluster_read_topics) ||
-        !check_brokers(s, c) || !take_racks(s, c) || !control_plane_init(s, c, version)) {
+    if (!strimzi_read(s) || !read_text(c, s->racks, cluster_read_racks) || !add_brokers(s, c) ||
+        !read_listing(s, c) || !check_brokers(s, c) || !take_racks(s, c) ||
+        !control_plane_init(s, c, version)) {
         return false;
     }
     survey_choose_settings(s);
-    return take_topics(s, c) && read_text(c, s->groups, true, cluster_read_groups);
+    return take_topics(s, c) && read_text(c, s->groups, cluster_read_groups);
 }

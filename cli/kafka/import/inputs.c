@@ -43,6 +43,7 @@ void survey_release(struct survey *s)
     }
     free((void *)s->owned);
     free(s->settings);
+    free(s->rows);
     free(s->topics);
     free(s->resources);
     free((void *)s->ignored.items);

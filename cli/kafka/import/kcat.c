@@ -1,5 +1,4 @@
-/* The output of `kcat -L`, as text or JSON. It is rewritten as that of `kafka-topics.sh
- * --describe`, whose reader checks the partitions. */
+/* The output of `kcat -L`, as text or JSON. cluster_take_rows() checks its partitions. */
 #include "cli/kafka/import/survey.h"
 
 #include <stdlib.h>
@@ -7,14 +6,10 @@
 #include "reports/base/errors.h"
 
 #define CUT_OFF "is the output cut off?"
-#define IDS "0123456789,"
 
 struct kcat {
     struct survey *survey;
     struct survey_place at;
-    FILE *out;
-    char *listing;
-    size_t listing_size;
     const char *topic;  /* The current one; NULL before the first. */
     long stated_topics; /* -1: no line has stated their number. */
     long topics;
@@ -31,11 +26,19 @@ static bool add_broker(struct kcat *k, long id)
     return true;
 }
 
+static struct cluster_row *add_row(const struct kcat *k)
+{
+    struct survey *s = k->survey;
+    struct cluster_row *row = cluster_append((void *)&s->rows, &s->row_count, sizeof *row);
+    *row = (struct cluster_row){.line = k->at.line, .topic = k->topic};
+    return row;
+}
+
 static bool add_topic(struct kcat *k, const char *name, long partitions)
 {
     k->topic = name;
     k->topics++;
-    (void)fprintf(k->out, "Topic: %s PartitionCount: %ld Configs: ", name, partitions);
+    add_row(k)->stated = (uint32_t)partitions;
     return partitions > 0 || errors_in(k->at.file, k->at.line,
                                        "kcat got no partitions for a topic; check its name and the "
                                        "permissions, and run kcat again");
@@ -48,21 +51,18 @@ static void note_filter(const struct kcat *k)
                   k->at.file);
 }
 
-static bool finish(struct kcat *k, bool good)
-{
-    (void)fclose(k->out);
-    k->survey->listing_lacks_configs = true;
-    (void)survey_own(k->survey, k->listing);
-    return good && survey_keep(&k->survey->listing, k->at.file, k->listing);
-}
-
 /* ---- Text ---------------------------------------------------------------------------------- */
 
-/* The length of a list of ids, without a comma at its end. */
-static int ids_length(const char *text)
+/* The ids after a label, without a comma at their end. */
+static struct cluster_ids ids_after(const char *label)
 {
-    const size_t length = strspn(text, IDS);
-    return (int)length - (length > 0 && text[length - 1] == ',');
+    char text[200];
+    const char *at = strchr(label, ':') + 1;
+    at += *at == ' ';
+    const size_t length = strspn(at, "0123456789,");
+    (void)snprintf(text, sizeof text, "%.*s", (int)length - (length > 0 && at[length - 1] == ','),
+                   at);
+    return cluster_read_ids(text);
 }
 
 /* "partition 0, leader 1, replicas: 1,2, isrs: 1", and perhaps ", Broker: ..." */
@@ -76,13 +76,11 @@ static bool read_partition(struct kcat *k, const char *line)
             k->at.file, k->at.line,
             "expected a partition of a topic, with its leader, replicas and isrs; " CUT_OFF);
     }
-    replicas += strlen(", replicas: ");
-    isr += strlen(", isrs:");
-    isr += *isr == ' ';
-    (void)fprintf(k->out, "Topic: %s Partition: %ld Leader: %ld Replicas: %.*s Isr: %.*s", k->topic,
-                  strtol(line + strlen("partition "), NULL, 10),
-                  strtol(leader + strlen(", leader "), NULL, 10), ids_length(replicas), replicas,
-                  ids_length(isr), isr);
+    struct cluster_row *row = add_row(k);
+    row->number = (int32_t)strtol(line + strlen("partition "), NULL, 10);
+    row->leader = (int32_t)strtol(leader + strlen(", leader "), NULL, 10);
+    row->replicas = ids_after(replicas);
+    row->isr = ids_after(isr);
     return true;
 }
 
@@ -119,11 +117,9 @@ bool kcat_read_text(struct survey *s, const char *file, char *text)
 {
     struct kcat k = {s, {file, 0}, .stated_topics = -1};
     bool good = true;
-    k.out = cluster_text(&k.listing, &k.listing_size);
     for (char *line; good && (line = survey_line(&text));) {
         k.at.line++;
         good = read_line(&k, survey_trim(line));
-        (void)fputs(text ? "\n" : "", k.out);
     }
     if (good && k.stated_topics < 0) {
         good = errors_in(file, 0, "the line with the number of topics is missing; " CUT_OFF);
@@ -131,20 +127,25 @@ bool kcat_read_text(struct survey *s, const char *file, char *text)
         good = errors_in(file, 0, "kcat found %ld topics, but the file lists %ld; " CUT_OFF,
                          k.stated_topics, k.topics);
     }
-    return finish(&k, good);
+    const struct cluster_row *last = s->row_count > 0 ? &s->rows[s->row_count - 1] : NULL;
+    if (good && !text && last && last->line == k.at.line &&
+        (last->isr.count != last->replicas.count || last->stated)) {
+        good = errors_in(file, 0, "the last line has a short Isr and no newline; " CUT_OFF);
+    }
+    return good && survey_keep(&s->listing, file, NULL);
 }
 
 /* ---- JSON ---------------------------------------------------------------------------------- */
 
-static void write_ids(struct kcat *k, const char *name, const cJSON *list)
+static struct cluster_ids ids_in(const cJSON *list)
 {
+    struct cluster_ids ids = {0};
     const cJSON *item;
-    (void)fprintf(k->out, " %s: ", name);
     cJSON_ArrayForEach(item, list)
     {
-        (void)fprintf(k->out, "%d%s", survey_number(yaml_tree_text(item, "id")),
-                      item->next ? "," : "");
+        cluster_add_id(&ids, survey_number(yaml_tree_text(item, "id")));
     }
+    return ids;
 }
 
 static bool read_topic(struct kcat *k, const cJSON *topic)
@@ -156,13 +157,12 @@ static bool read_topic(struct kcat *k, const cJSON *topic)
     }
     cJSON_ArrayForEach(p, partitions)
     {
-        (void)fprintf(k->out, "\nTopic: %s Partition: %d Leader: %d", k->topic,
-                      survey_number(yaml_tree_text(p, "partition")),
-                      survey_number(yaml_tree_text(p, "leader")));
-        write_ids(k, "Replicas", yaml_tree_get(p, "replicas"));
-        write_ids(k, "Isr", yaml_tree_get(p, "isrs"));
+        struct cluster_row *row = add_row(k);
+        row->number = survey_number(yaml_tree_text(p, "partition"));
+        row->leader = survey_number(yaml_tree_text(p, "leader"));
+        row->replicas = ids_in(yaml_tree_get(p, "replicas"));
+        row->isr = ids_in(yaml_tree_get(p, "isrs"));
     }
-    (void)fputc('\n', k->out);
     return true;
 }
 
@@ -174,7 +174,6 @@ bool kcat_read_json(struct survey *s, const char *file, const cJSON *document)
     const char *query = yaml_tree_text(document, "query topic");
     const cJSON *item;
     bool good = true;
-    k.out = cluster_text(&k.listing, &k.listing_size);
     cJSON_ArrayForEach(item, brokers)
     {
         good = good && add_broker(&k, survey_number(yaml_tree_text(item, "id")));
@@ -186,6 +185,5 @@ bool kcat_read_json(struct survey *s, const char *file, const cJSON *document)
     if (*query && strcmp(query, "*") != 0) {
         note_filter(&k);
     }
-    s->listing_lacks_lines = true;
-    return finish(&k, good);
+    return good && survey_keep(&s->listing, file, NULL);
 }

@@ -111,9 +111,9 @@ struct survey { /* Start with all zero but `read_file`. */
     struct survey_resource *resources;
     uint32_t resource_count;
     struct survey_text racks, groups;
-    struct survey_text listing;          /* In the form of kafka-topics.sh --describe. */
-    bool listing_lacks_configs;          /* It comes from kcat. */
-    bool listing_lacks_lines;            /* Its lines are not those of the file. */
+    struct survey_text listing; /* Of kafka-topics.sh --describe; without a text, of kcat. */
+    struct cluster_row *rows;   /* Those of kcat. */
+    uint32_t row_count;
     int32_t live_ids[KAFKA_BROKERS_MAX]; /* The brokers that kcat lists. */
     uint32_t live_count;
     bool has_configuration; /* Of some server. */
