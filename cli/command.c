@@ -27,6 +27,16 @@ const struct command *command_find(const char *name)
     return NULL;
 }
 
+const struct command *command_part(const struct command *command, const char *word)
+{
+    for (const struct command *c = command + 1; word && c->name && !c->run; c++) {
+        if (strcmp(strchr(c->name, ' ') + 1, word) == 0) {
+            return c;
+        }
+    }
+    return NULL;
+}
+
 static bool wants_json(int argc, char **argv)
 {
     for (int i = 2; i < argc; i++) {
@@ -57,6 +67,10 @@ int command_main(int argc, char **argv)
     }
     const struct command *command = command_find(argv[1]);
     if (!command) {
+        return EXIT_INPUT;
+    }
+    if (!command->run) {
+        errors_add("write %s as two arguments, without quotes", command->name);
         return EXIT_INPUT;
     }
     errors_start(command->name);

@@ -12,7 +12,7 @@
 static void put_names(void)
 {
     for (const struct command *c = commands; c->name; c++) {
-        printf("%s%s", c == commands ? "" : " ", c->name);
+        printf("%s%s", c == commands || !c->run ? "" : " ", c->run ? c->name : "");
     }
 }
 
@@ -25,6 +25,9 @@ static void put_options(const struct command *c, bool words)
         } else if (!words && o->name) {
             printf(" --%s", o->name);
         }
+    }
+    if (c[1].name && !c[1].run) {
+        put_options(c + 1, words);
     }
 }
 
@@ -61,6 +64,9 @@ static void put_bash(void)
     printf("_fallacy_complete() {\n  local word=${COMP_WORDS[COMP_CWORD]} options= words=\n  "
            "case ${COMP_WORDS[1]} in\n");
     for (const struct command *c = commands; c->name; c++) {
+        if (!c->run) {
+            continue;
+        }
         printf("  %s) options='", c->name);
         put_options(c, false);
         printf("' words=\"%s", c->takes_scenario ? "$_fallacy_scenarios" : "");
@@ -93,15 +99,18 @@ static void put_fish(void)
     put_scenarios();
     printf("'\n");
     for (const struct command *c = commands; c->name; c++) {
-        printf("complete -c fallacy -n __fish_use_subcommand -a %s -d \"%s\"\n", c->name,
-               c->summary);
-        printf("complete -c fallacy -n '__fish_seen_subcommand_from %s' -a '%s", c->name,
+        const char *word = c->run ? c->name : strchr(c->name, ' ') + 1;
+        if (c->run) {
+            printf("complete -c fallacy -n __fish_use_subcommand -a %s -d \"%s\"\n", word,
+                   c->summary);
+        }
+        printf("complete -c fallacy -n '__fish_seen_subcommand_from %s' -a '%s", word,
                c->takes_scenario ? "(echo $_fallacy_scenarios)" : "");
         put_options(c, true);
         printf("'\n");
         for (const struct command_option *o = c->options; o->summary; o++) {
             if (o->name) {
-                printf("complete -c fallacy -n '__fish_seen_subcommand_from %s' -l %s%s\n", c->name,
+                printf("complete -c fallacy -n '__fish_seen_subcommand_from %s' -l %s%s\n", word,
                        o->name, o->value ? " -r" : "");
             }
         }

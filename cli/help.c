@@ -20,6 +20,11 @@
 #define PAGE_FILES "The page must be built first, by ./demo or tests/tools/page. Set " \
             "FALLACY_PAGE to use " \
     "a page in another folder."
+#define KAFKA_SET {"set", "PATH=VALUE", "change the scenario or a broker setting, such as " \
+            "min.insync.replicas=3; repeatable"}
+#define FAIL_ON {"fail-on", "LIST", "exit with 1 on any of loss, outage, assumption and " \
+            "unfinished, such as loss,outage"}
+#define K33 "scenarios/kafka/K33/"
 #define RAFT "scenarios/raft/leader_isolated_then_healed.json"
 
 static const char running[] = "Run scenarios", debugging[] = "Debug a failure",
@@ -233,61 +238,74 @@ const struct command commands[] = {
     {own, "kafka", "import|what-if|plan|verify [ARGUMENT]...",
      "Predicts which partitions of your Kafka cluster stop when brokers fail, and checks the model "
      "against Kafka itself.",
-     OPTIONS({NULL, "import [FILE]...", "write the cluster that the files describe as a scenario; needs --out"},
-        {NULL, "what-if CLUSTER.json", "try the loss of each broker, each zone and each pair of "
-            "brokers"},
-        {NULL, "plan CLUSTER.json RUNBOOK", "simulate a runbook, and look for a safer order of "
-            "its steps"},
-        {NULL, "verify SCENARIO", "play a scenario on the model and on Kafka itself, and compare "
-            "them; needs --trust"},
+     OPTIONS({NULL, "import", "write the cluster that your files describe as a scenario"},
+        {NULL, "what-if", "try the loss of each broker, each zone and each pair of brokers"},
+        {NULL, "plan", "simulate a runbook, and look for a safer order of its steps"},
+        {NULL, "verify", "play a scenario on the model and on Kafka itself, and compare them"}),
+     LINES("Each has its own help, such as `fallacy help kafka import`."),
+     LINES("kafka import " K33 "compose.yml --out cluster.json", "kafka what-if cluster.json"),
+        command_kafka},
+    {own, "kafka import", "[FILE]... --out CLUSTER.json [OPTION]...",
+     "Writes the Kafka cluster that your files describe as a scenario.",
+     OPTIONS({"out", "CLUSTER.json", "the scenario to write"},
         {"topics", "FILE", "the output of `kafka-topics.sh --describe`, or - for stdin"},
         {"racks", "FILE", "one line for each broker, with its id and its rack; a rack becomes a "
             "zone"},
         {"properties", "FILE", "a broker's server.properties"},
         {"groups", "FILE", "the output of `kafka-consumer-groups.sh --describe --all-groups`"},
         {"version", "NAME", "your Kafka version, such as zk-2.8, kraft-4.0, 3.5.1 or "
-            "Confluent's 7.5 (default: from the files, or guessed)"},
-        {"out", "CLUSTER.json", "the scenario to write"},
-        {"rate", "N", "for plan: records per second, spread evenly over all partitions (default: "
-            "1000)"},
-        {"log-dirs", "FILE", "for plan: the output of `kafka-log-dirs.sh --describe`, with the "
-            "sizes of the partitions that move"},
-        {"partition-size", "SIZE", "for plan: the size of any other partition (default: the "
-            "largest of --log-dirs, or 1GB)"},
-        {"record-size", "SIZE", "for plan: the size of the new records that compete with a move "
-            "(default: 1kB)"},
-        {"bandwidth", "RATE", "for plan: what a broker can send, and receive (default: 125MB/s)"},
-        {"all", NULL, "list every affected partition and every harmful pair"},
-        {"json", NULL, "for what-if, plan and verify: print the results as JSON"},
-        {"seeds", "A..B", "for verify: Kafka's seeds (default: 1..1); the model runs at least 20"},
-        {"release", "VERSION", "for verify: the release of Kafka, such as 4.1.0 (default: one that "
-            "fits kafka.version)"},
-        {"log", "FILE", "for verify: write the log lines of all real nodes"},
-        {"trust", NULL, "for verify: start Kafka with the scenario's settings"},
-        {"fail-on", "LIST", "for what-if and plan: exit with 1 on any of loss, outage, "
-            "assumption and unfinished, such as loss,outage"},
-        {"set", "PATH=VALUE", "change the scenario or a broker setting, such as "
-            "min.insync.replicas=3; repeatable"}),
+            "Confluent's 7.5 (default: from the files, or guessed)"}),
      LINES("The import detects the format of a FILE: a compose file, KAFKA_* variables, Strimzi's "
             "Kafka, KafkaNodePool and KafkaTopic, a server.properties, a broker's log with its "
             "settings, or the output of `kafka-topics.sh --describe`, `kcat -L` (text or JSON), "
-            "`kafka-configs.sh --describe` or `kafka-consumer-groups.sh --describe`.",
-        "A RUNBOOK has one step on each line: a verb, then broker ids, `zone NAME` or `all`. "
+            "`kafka-configs.sh --describe` or `kafka-consumer-groups.sh --describe`."),
+     LINES("kafka import --topics " K33 "topics.txt --racks " K33 "racks.txt --out cluster.json")},
+    {own, "kafka what-if", "CLUSTER.json [OPTION]...",
+     "Tries the loss of each broker, each zone and each pair of brokers.",
+     OPTIONS({"all", NULL, "list every affected partition and every harmful pair"}, KAFKA_SET,
+        FAIL_ON, JSON),
+     LINES("`no writes` counts partitions that have a leader but refuse acks=all. --fail-on judges "
+            "the loss of one broker and of one zone.")},
+    {own, "kafka plan", "CLUSTER.json RUNBOOK [OPTION]...",
+     "Simulates a runbook, and looks for a safer order of its steps.",
+     OPTIONS({"rate", "N", "records per second, spread evenly over all partitions (default: 1000)"},
+        {"log-dirs", "FILE", "the output of `kafka-log-dirs.sh --describe`; a partition that moves "
+            "has the size of its largest replica"},
+        {"partition-size", "SIZE", "the size of any other partition (default: the largest of "
+            "--log-dirs, or 1GB)"},
+        {"record-size", "SIZE", "the size of the new records that compete with a move (default: "
+            "1kB)"},
+        {"bandwidth", "RATE", "what a broker can send, and receive (default: 125MB/s)"},
+        {"all", NULL, "list every affected partition"}, KAFKA_SET, FAIL_ON, JSON),
+     LINES("A RUNBOOK has one step on each line: a verb, then broker ids, `zone NAME` or `all`. "
             "The verbs are roll (restart one by one, each once the previous broker is in sync), "
             "stop (controlled shutdown), lose (power cut), destroy (power cut that also erases "
             "the disk), return (start again) and replace (start a destroyed broker with an empty "
             "disk).",
-        "Five steps change the cluster: `add 4 zone a` starts a new broker; `drain 3` moves all "
-            "replicas off a broker; `reassign FILE` applies the JSON of "
-            "kafka-reassign-partitions.sh; `set KEY=VALUE` changes a setting of the brokers, or "
-            "with `topic NAME` of a topic; `upgrade 4.1` restarts all servers with that version. "
-            "drain and reassign can end in `throttle 50MB/s`.",
+        "Five steps change the cluster. `add 4 zone a` starts a new broker. `drain 3` moves each "
+            "replica off a broker, to the zone with the fewest of the partition's other replicas, "
+            "and there to the running broker with the fewest replicas. `reassign FILE` applies the "
+            "JSON of kafka-reassign-partitions.sh, or the proposal of its --generate; the path is "
+            "relative to the runbook. Both can end in `throttle 50MB/s`, where a bare number is in "
+            "bytes a second.",
+        "`set KEY=VALUE` changes a setting of the brokers, or with `topic NAME` of a topic; if "
+            "Kafka cannot change it while it runs, the brokers are rolled. `upgrade 4.1` restarts "
+            "the controllers and then the brokers with that version's rules and defaults; in "
+            "ZooKeeper mode it rolls the brokers twice. It leaves features such as "
+            "eligible.leader.replicas.version as they are.",
         "In the output, `no writes` counts partitions that have a leader but refuse acks=all. The "
             "outage is the longest time that a record waited; it adds up over the steps while a "
-            "partition stays down."),
-     LINES("kafka import --topics scenarios/kafka/K33/topics.txt --racks "
-            "scenarios/kafka/K33/racks.txt --out cluster.json",
-        "kafka what-if cluster.json"), command_kafka},
+            "partition stays down. --fail-on and --json judge the steps in the order given.")},
+    {own, "kafka verify", "SCENARIO --trust [OPTION]...",
+     "Plays a scenario on the model and on Kafka itself, and compares them.",
+     OPTIONS({"trust", NULL, "start Kafka with the scenario's settings"},
+        {"seeds", "A..B", "Kafka's seeds (default: 1..1); the model runs at least 20, an equal "
+            "share in the situation of each"},
+        {"release", "VERSION", "the release of Kafka (default: 3.9.1 for kraft-3.9, 4.0.1 for "
+            "kraft-4.0, and otherwise that of `servers get`)"},
+        {"log", "FILE", "write the log lines of all real nodes"}, KAFKA_SET, JSON),
+     LINES("The exit code is 1 if a row differs, and 2 if the scenario cannot be played."),
+        .takes_scenario = true},
     {own, "maelstrom", "test --bin FILE [OPTION]... [ARGUMENT]...",
      "Tests a program with Maelstrom's command line, in virtual time.",
      OPTIONS({NULL, "test", "run one of Maelstrom's workloads"},
@@ -436,7 +454,9 @@ void command_help(const struct command *command)
         if (c == commands || strcmp(c->group, c[-1].group) != 0) {
             printf("\n%s\n", c->group);
         }
-        printf("  fallacy %-11s %s\n", c->name, c->summary);
+        if (c->run) {
+            printf("  fallacy %-11s %s\n", c->name, c->summary);
+        }
     }
     printf("\n");
     print_wrapped(exit_codes, 0);
@@ -481,7 +501,7 @@ static cJSON *help_json(const struct command *only)
 
 int command_help_main(int argc, char **argv)
 {
-    const char *names[8] = {NULL}; /* `help kafka import` is the help of `kafka`. */
+    const char *names[8] = {NULL};
     bool json = false;
     const struct option_row options[] = {{"json", OPTION_FLAG, &json, NULL}, {NULL}};
     if (!options_read(options, argc, argv, names, 0, 8)) {
@@ -491,6 +511,8 @@ int command_help_main(int argc, char **argv)
     if (names[0] && !command) {
         return EXIT_INPUT;
     }
+    command =
+        command && command_part(command, names[1]) ? command_part(command, names[1]) : command;
     if (json) {
         return result_json_print(help_json(command)) ? EXIT_MET : EXIT_FAULT;
     }

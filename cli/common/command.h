@@ -29,13 +29,17 @@ struct command {
     const struct command_option *options; /* Ends with a row without a summary. */
     const char *const *notes;             /* Paragraphs; NULL-terminated, or NULL. */
     const char *const *examples;          /* Command lines without the program; the same. */
-    int (*run)(int argc, char **argv);    /* argv[0] is the command's name. */
+    /* argv[0] is the command's name. NULL in the rows of its subcommands, which follow it, and
+     * have names such as "kafka import". */
+    int (*run)(int argc, char **argv);
     bool takes_scenario; /* Its first argument may be the name of a scenario of the catalogue. */
 };
 
 extern const struct command commands[]; /* Ends with a row whose name is NULL. */
 /* NULL after an error that suggests the nearest name. */
 const struct command *command_find(const char *name);
+/* The subcommand that `word` selects; NULL if there is none, or no word. */
+const struct command *command_part(const struct command *command, const char *word);
 
 /* Print help on stdout; of everything if `command` is NULL. */
 void command_help(const struct command *command);

@@ -82,7 +82,7 @@ static bool take_file(struct survey *s, const char *file, enum survey_format usu
 
 static bool import(int argc, char **argv)
 {
-    const char *words[1 + INPUTS_MAX] = {NULL};
+    const char *words[INPUTS_MAX] = {NULL};
     const char *topics = NULL, *racks = NULL, *groups = NULL, *properties = NULL;
     const char *version = NULL, *out = NULL;
     const struct option_row options[] = {{"topics", OPTION_TEXT, &topics, NULL},
@@ -92,10 +92,10 @@ static bool import(int argc, char **argv)
                                          {"version", OPTION_TEXT, &version, NULL},
                                          {"out", OPTION_FILE, &out, NULL},
                                          {NULL, OPTION_FLAG, NULL, NULL}};
-    if (!options_read(options, argc, argv, words, 1, 1 + INPUTS_MAX)) {
+    if (!options_read(options, argc, argv, words, 0, INPUTS_MAX)) {
         return false;
     }
-    if (!out || !(words[1] || topics || properties)) {
+    if (!out || !(words[0] || topics || properties)) {
         return errors_add("import needs a FILE or --topics FILE, and --out CLUSTER.json");
     }
     struct survey s = {.read_file = read_if_there};
@@ -104,7 +104,7 @@ static bool import(int argc, char **argv)
                 take_file(&s, topics, SURVEY_TOPICS, out) &&
                 take_file(&s, groups, SURVEY_GROUPS, out) &&
                 take_file(&s, properties, SURVEY_PROPERTIES, out);
-    for (size_t i = 1; good && i <= INPUTS_MAX; i++) {
+    for (size_t i = 0; good && i < INPUTS_MAX; i++) {
         good = take_file(&s, words[i], SURVEY_UNKNOWN, out);
     }
     char *text = good && survey_assemble(&s, &c, version) ? cluster_import(&c, &s) : NULL;
@@ -400,7 +400,7 @@ static bool plan(struct cluster *c, const char *file, const struct plan_options 
 
 static int examine(int argc, char **argv, bool plans)
 {
-    const char *words[3];
+    const char *words[2];
     struct option_list sets = {0}, fail_on = {0};
     struct plan_options given = {.rate = 1000};
     bool all = false, json = false, gates[GATES] = {false};
@@ -415,15 +415,15 @@ static int examine(int argc, char **argv, bool plans)
         {"json", OPTION_FLAG, &json, NULL},
         {"fail-on", OPTION_LIST, &fail_on, NULL},
         {NULL, OPTION_FLAG, NULL, NULL}};
-    if (!options_read(plans ? options : options + PLAN_OPTION_COUNT, argc, argv, words, 2 + plans,
-                      2 + plans)) {
+    if (!options_read(plans ? options : options + PLAN_OPTION_COUNT, argc, argv, words, 1 + plans,
+                      1 + plans)) {
         return EXIT_INPUT;
     }
     struct scenario scenario = {0};
     struct cluster c = {0};
     struct cluster_findings findings = {.json = json ? cJSON_CreateObject() : NULL};
-    bool good = cluster_place_sets(words[1], &sets) &&
-                load(&c, &scenario, words[1], sets.items, sets.count);
+    bool good = cluster_place_sets(words[0], &sets) &&
+                load(&c, &scenario, words[0], sets.items, sets.count);
     for (size_t i = 0; good && i < fail_on.count; i++) {
         good = read_gates(fail_on.items[i], gates);
     }
@@ -433,7 +433,7 @@ static int examine(int argc, char **argv, bool plans)
         print_summary(&c);
     }
     if (good && plans) {
-        good = plan(&c, words[2], &given, all, &findings);
+        good = plan(&c, words[1], &given, all, &findings);
     } else if (good) {
         cluster_what_if(&c, all, &findings);
     }
@@ -458,17 +458,19 @@ static int examine(int argc, char **argv, bool plans)
 
 int command_kafka(int argc, char **argv)
 {
-    const char *verb = argc > 1 ? argv[1] : "";
-    bool good = false;
-    if (strcmp(verb, "import") == 0) {
-        good = import(argc, argv);
-    } else if (strcmp(verb, "plan") == 0 || strcmp(verb, "what-if") == 0 ||
-               strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0) {
-        return examine(argc, argv, *verb == 'p');
-    } else if (strcmp(verb, "verify") == 0) {
-        return command_kafka_verify(argc, argv);
-    } else {
-        errors_add("expected import, what-if, plan or verify; see fallacy help kafka");
+    const struct command *part = command_part(command_find(argv[0]), argc > 1 ? argv[1] : NULL);
+    const char *verb = part ? argv[1] : "";
+    if (!part) {
+        const struct option_row none[] = {{NULL, OPTION_FLAG, NULL, NULL}};
+        if (argc < 2 || *argv[1] != '-' || options_read(none, 2, argv, &verb, 0, 1)) { /* --help */
+            errors_add("expected import, what-if, plan or verify; see fallacy help kafka");
+        }
+        return EXIT_INPUT;
     }
-    return good ? EXIT_MET : EXIT_INPUT;
+    argv[1] = (char *)part->name; /* options_read() finds the help by it. */
+    if (strcmp(verb, "import") == 0) {
+        return import(argc - 1, argv + 1) ? EXIT_MET : EXIT_INPUT;
+    }
+    return strcmp(verb, "verify") == 0 ? command_kafka_verify(argc - 1, argv + 1)
+                                       : examine(argc - 1, argv + 1, strcmp(verb, "plan") == 0);
 }

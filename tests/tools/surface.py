@@ -99,6 +99,9 @@ def help_lines(build: Build, folder: Path) -> Iterator[str]:
     for command in set(re.findall(r"^  (?:fallacy )?([a-z]+) +[A-Z]", overview, re.MULTILINE)):
         yield f"command {command}"
         text = build.run(f"help {command}", folder).stdout
+        if command == "kafka":  # Each subcommand has its own help.
+            for part in re.findall(r"^  ([a-z][a-z-]*)  ", text, re.MULTILINE):
+                text += build.run(f"help kafka {part}", folder).stdout
         for flag in re.findall(r"^ {2,4}(--[a-z][a-z-]*)", text, re.MULTILINE):
             yield f"flag {command} {flag}"
 

@@ -341,7 +341,7 @@ bool survey_read(struct survey *s, const char *file, char *text, enum survey_for
     default:
         return errors_in(
             file, 0,
-            "the format is unknown; `fallacy help kafka` lists the formats. A table of "
+            "the format is unknown; `fallacy help kafka import` lists the formats. A table of "
             "racks needs --racks, and a Helm chart needs `helm template` first");
     }
 }

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "cli/common/catalogue.h"
 #include "cli/common/options.h"
 #include "cli/kafka/verify/verify.h"
 #include "reports/base/errors.h"
@@ -12,7 +11,6 @@
 #define SEEDS_MAX 1000
 
 struct request {
-    const char *words[2];
     const char *file;
     const char *seeds;
     const char *release;
@@ -119,12 +117,7 @@ int command_kafka_verify(int argc, char **argv)
                                          {"json", OPTION_FLAG, &request.json, NULL},
                                          {"trust", OPTION_FLAG, &scenario_trusted, NULL},
                                          {NULL, OPTION_FLAG, NULL, NULL}};
-    if (!options_read(options, argc, argv, request.words, 2, 2)) {
-        return EXIT_INPUT;
-    }
-    request.file = catalogue_scenario(request.words[1]);
-    if (!request.file) {
-        free((void *)request.sets.items);
+    if (!options_read(options, argc, argv, &request.file, 1, 1)) {
         return EXIT_INPUT;
     }
     struct scenario scenario = {0};
