@@ -135,14 +135,15 @@ static void review_failover(const struct sim_value *v, int64_t monitors, struct 
 static void review_patroni(const struct sim_plan *plan, const struct sim_value *v,
                            struct sim_review *review)
 {
-    bool stops = false;
-    for (uint32_t i = 0; i < plan->fault_count; i++) {
-        stops |= plan->faults[i].kind == SIM_FAULT_KILL || plan->faults[i].kind == SIM_FAULT_PAUSE;
-    }
-    if (stops) {
+    if (plan->fault_count + plan->swarm_count > 0) {
         review->warn(review, "profile",
-                     "a kill or pause hits Patroni and PostgreSQL together; the model has no "
-                     "primary_start_timeout and no watchdog");
+                     "the model lacks Patroni's failsafe_mode, primary_start_timeout and watchdog, "
+                     "and a demoted primary does not retake its unexpired lease");
+    }
+    if (plan->fault_count + plan->swarm_count > 0 && v[PB_MODE].low == PB_SYNC) {
+        review->warn(review, "sync_timeout",
+                     "the model drops a silent backup after this time; Patroni waits until its "
+                     "connection ends or its key expires, which can take a ttl or more");
     }
     if (v[PB_LEASE].low < PATRONI_TTL_MIN ||
         v[PB_HEARTBEAT].low + 2 * v[PB_RETRY_TIMEOUT].low > v[PB_LEASE].low) {

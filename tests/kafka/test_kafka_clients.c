@@ -1,5 +1,6 @@
 /* The effect of failed brokers and clients on Kafka's clients: short runs, each with a number that
  * must be within limits. */
+#include "nodes/kafka/config/review.h"
 #include "sim/check/figure.h"
 #include "tests/support/scenarios.h"
 
@@ -260,6 +261,45 @@ Test(kafka_clients, timeouts_and_versions_are_those_of_the_products)
         cr_expect(value >= rows[i].low && value <= rows[i].high, "row %zu: %s is %g", i,
                   rows[i].figure, value);
         runner_release(&runner);
+        scenario_release(&s);
+    }
+}
+
+Test(kafka_clients, defaults_follow_from_the_release_and_from_other_settings)
+{
+    static const struct {
+        const char *set[3];
+        uint32_t group; /* 2: the producer; 3: the consumers. */
+        const char *setting;
+        int64_t value;
+    } rows[] = {
+        {{"nodes[2].config.reconnect.backoff.ms=70"}, 2, "reconnect.backoff.max.ms", 70},
+        {{"nodes[2].config.client.library=librdkafka", "nodes[2].config.linger.ms=40"},
+         2,
+         "sticky.partitioning.linger.ms",
+         80},
+        {{"nodes[1].config.kafka.version=kraft-3.9", "nodes[2].config.kafka.version=zk-0.11",
+          "nodes[2].config.enable.idempotence=true"},
+         2,
+         KAFKA_IN_FLIGHT,
+         1},
+        {{"nodes[1].config.kafka.version=kraft-3.9", "nodes[2].config.kafka.version=zk-0.8"},
+         2,
+         "reconnect.backoff.max.ms",
+         10},
+        {{"nodes[1].config.kafka.version=kraft-3.9",
+          "nodes[3].config={\"bootstrap.servers\": \"broker\", \"topic\": \"t\"}",
+          "nodes[3].config.kafka.version=zk-0.11"},
+         3,
+         "request.timeout.ms",
+         305000},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct scenario s;
+        must_load(&s, "tests/kafka/pause_reorders_retries.json", rows[i].set,
+                  1u + (rows[i].set[1] != NULL) + (rows[i].set[2] != NULL));
+        cr_expect_eq(kafka_value(sim_group_node(&s.plan, rows[i].group), rows[i].setting),
+                     rows[i].value, "row %zu", i);
         scenario_release(&s);
     }
 }

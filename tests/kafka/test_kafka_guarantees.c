@@ -112,6 +112,47 @@ Test(kafka_guarantees, impossible_settings_are_refused_with_kafkas_error)
     remove_folder();
 }
 
+#define PAUSE "run tests/kafka/pause_reorders_retries.json"
+#define WRITER " --set nodes[2].config."
+#define READER " --set nodes[3].config."
+
+/* Kafka 4.1.1 had the error in 4 of 6 seeds under `kafka verify`. */
+Test(kafka_guarantees, a_new_batch_overtakes_the_retries_in_some_seeds)
+{
+    int seen = 0;
+    make_folder();
+    for (int seed = 1; seed <= 40; seed++) {
+        char arguments[256];
+        (void)snprintf(arguments, sizeof arguments, PAUSE " --verbose --seed %d", seed);
+        EXPECT_EXIT(0, arguments, "NOT_LEADER_OR_FOLLOWER");
+        seen += strstr(output, "OUT_OF_ORDER_SEQUENCE_NUMBER") != NULL;
+    }
+    cr_expect(seen >= 10 && seen <= 30, "%d", seen);
+    remove_folder();
+}
+
+Test(kafka_guarantees, a_run_names_the_rules_of_a_release_that_it_lacks_or_breaks)
+{
+    make_folder();
+    EXPECT_EXIT(2, PAUSE READER "max.poll.interval.ms=9000", "at least session.timeout.ms");
+    EXPECT_EXIT(2, PAUSE READER "reconnect.backoff.ms=20000", "at least reconnect.backoff.ms");
+    EXPECT_EXIT(2, PAUSE WRITER "kafka.version=zk-0.11", "from 2.1 on");
+    EXPECT_EXIT(2,
+                PAUSE WRITER "kafka.version=zk-0.11" WRITER "enable.idempotence=true" WRITER
+                             "max.in.flight.requests.per.connection=5",
+                "allows 1 request in flight");
+    EXPECT_EXIT(0, PAUSE WRITER "kafka.version=zk-2.4" WRITER "enable.idempotence=true", "KIP-601",
+                "KIP-360");
+    EXPECT_EXIT(
+        0, PAUSE " --set nodes[1].config.kafka.version=kraft-3.9 --set faults[0].pause=controller1",
+        "controller.quorum.election.backoff.max.ms");
+    EXPECT_EXIT(0, "run scenarios/incidents/kafka_kip101_truncation.json",
+                "replica.lag.max.messages");
+    EXPECT_EXIT(0, "run tests/stores/patroni_loses_etcd.json --set nodes[0].config.mode=sync",
+                "failsafe_mode", "silent backup");
+    remove_folder();
+}
+
 #define TWO                                                                                        \
     "run scenarios/kafka/K19_first_consumer_polls.json --set 'checks=[\"group_joined\"]' --set "   \
     "'expect={}'"

@@ -75,7 +75,8 @@ extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-
         "the Java client sends fewer records without a key to partitions with long queues (KIP-794)"), \
     KAFKA_CHOICE_SETTING("partitioner", kafka_partitioners, 0, "how librdkafka chooses the partition of a record"), \
     KAFKA_NUMBER("sticky.partitioning.linger.ms", 10, 0, \
-        "librdkafka sends records without a key to one partition for this long"), \
+        "librdkafka sends records without a key to one partition for this long; by default " \
+        "twice linger.ms"), \
     KAFKA_NUMBER("batch.num.messages", 10000, 1, "maximum number of records in a batch of librdkafka"), \
     KAFKA_NUMBER("queue.buffering.max.messages", 100000, 0, \
         "librdkafka refuses a record while it buffers this many; 0: no limit"), \

@@ -20,6 +20,8 @@ static const struct {
     uint16_t before; /* The release that changed it. */
     int64_t value;   /* Of a choice: its index. */
 } old_defaults[] = {
+    {"reconnect.backoff.ms", 9, 10},
+    {"reconnect.backoff.max.ms", 11, 10},                                        /* KIP-144 */
     {"unclean.leader.election.enable", 11, 1},                                   /* KIP-106 */
     {"group.initial.rebalance.delay.ms", 11, 0},                                 /* KIP-134 */
     {"zookeeper.max.in.flight.requests", 101, 1},                                /* KIP-214 */

@@ -19,6 +19,12 @@ int64_t kafka_value(const struct sim_plan_node *node, const char *name)
     return i == SIM_NOBODY ? -1 : node->settings[i].low;
 }
 
+bool kafka_is_given(const struct sim_plan_node *node, const char *name)
+{
+    const uint32_t i = sim_setting_named(node->kind, name);
+    return i != SIM_NOBODY && node->settings[i].high != sim_setting_standard(node, i).high;
+}
+
 static int64_t version_of(const struct sim_plan_node *node)
 {
     const int64_t version = kafka_value(node, "kafka.version");
@@ -26,14 +32,6 @@ static int64_t version_of(const struct sim_plan_node *node)
 }
 
 /* ---- Defaults ------------------------------------------------------------------------------ */
-
-/* The setting that rules out idempotence; NULL if there is none. */
-static const char *against_idempotence(const struct sim_plan_node *node)
-{
-    return kafka_value(node, "acks") < ACKS_ALL ? "acks"
-           : kafka_value(node, "retries") == 0  ? "retries"
-                                                : NULL;
-}
 
 /* Settings whose default is another one, often in a coarser unit. */
 static const struct {
@@ -53,6 +51,8 @@ struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index
     const struct sim_setting *setting = &node->kind->settings[index];
     const char *name = setting->name;
     const bool librdkafka = kafka_is_librdkafka(node);
+    const uint32_t release = kafka_release(version_of(node));
+    const bool transactional = kafka_value(node, "transactional.id") >= 0;
     int64_t value = librdkafka ? kafka_librdkafka_default(node, setting)
                                : kafka_default(version_of(node), setting);
     for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
@@ -64,16 +64,22 @@ struct sim_value kafka_standard(const struct sim_plan_node *node, uint32_t index
     if (strcmp(name, "kafka.version") == 0 && kafka_value(node, "zookeeper.connect") >= 0) {
         value = KAFKA_ZK_3_9;
     } else if (strcmp(name, "enable.idempotence") == 0 && !librdkafka) {
-        const bool too_many = kafka_release(version_of(node)) < 400 &&
-                              kafka_value(node, "max.in.flight.requests.per.connection") > 5;
-        value = kafka_value(node, "transactional.id") >= 0 ||
-                (value && !too_many && !against_idempotence(node));
+        const bool too_many = release < 400 && kafka_value(node, KAFKA_IN_FLIGHT) > 5;
+        value = transactional || (value && !too_many && kafka_value(node, "acks") >= ACKS_ALL &&
+                                  kafka_value(node, "retries") != 0);
+    } else if (strcmp(name, KAFKA_IN_FLIGHT) == 0 && !librdkafka && release == 11) {
+        value = transactional || kafka_value(node, "enable.idempotence") > 0 ? 1 : value;
+    } else if (strcmp(name, "request.timeout.ms") == 0 && !librdkafka && release == 11) {
+        value = kafka_value(node, "acks") < 0 ? 305000 : value; /* Of a consumer (KIP-266). */
+    } else if (strcmp(name, "reconnect.backoff.max.ms") == 0 && !librdkafka &&
+               kafka_is_given(node, "reconnect.backoff.ms")) {
+        value = kafka_value(node, "reconnect.backoff.ms"); /* postProcessReconnectBackoffConfigs */
     } else if (strcmp(name, "delivery.timeout.ms") == 0 && !librdkafka) {
         /* KafkaProducer.configureDeliveryTimeout raises the default, but not a given value. */
         const int64_t least = kafka_least_delivery_ms(node);
         value = value > least ? value : least;
     } else if (strcmp(name, "enable.auto.commit") == 0) {
-        value = kafka_value(node, "group.id") >= 0 && kafka_value(node, "transactional.id") < 0;
+        value = kafka_value(node, "group.id") >= 0 && !transactional;
     } else if ((strcmp(name, "acks") == 0 || strcmp(name, "retries") == 0) &&
                kafka_value(node, "enable.idempotence") > 0) {
         return setting->standard; /* Idempotence overrides the old defaults. */
@@ -335,20 +341,29 @@ static void review_roles(const struct sim_plan *plan, const struct sim_plan_node
     }
 }
 
-static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+#define ANY_FAULT SIM_FAULT_KIND_COUNT
+
+/* How many members of the group may a fault of this kind hit? */
+static uint32_t hit_count(const struct sim_plan *plan, uint32_t group, enum sim_fault_kind kind)
 {
     const struct sim_plan_group *g = &plan->groups[group];
-    uint32_t wiped = 0;
+    uint32_t count = 0;
     for (uint32_t node = g->first_node; node < g->first_node + g->node_count; node++) {
         bool hit = false;
         for (uint32_t i = 0; i < plan->fault_count; i++) {
             const struct sim_fault *f = &plan->faults[i];
-            hit = hit ||
-                  (f->kind == SIM_FAULT_WIPE && sim_selection_may_hold(plan, &f->targets, node));
+            hit = hit || ((kind == ANY_FAULT || f->kind == kind) &&
+                          sim_selection_may_hold(plan, &f->targets, node));
         }
-        wiped += hit;
+        count += hit;
     }
-    if (sim_group_node(plan, group)->kind == &kafka_controller_kind && wiped == g->node_count) {
+    return count;
+}
+
+static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    if (sim_group_node(plan, group)->kind == &kafka_controller_kind &&
+        hit_count(plan, group, SIM_FAULT_WIPE) == plan->groups[group].node_count) {
         review->warn(
             review, "topics",
             "if all controllers lose their disks, Kafka's topics are gone; the model has "
@@ -358,14 +373,7 @@ static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim
 
 static bool may_hit(const struct sim_plan *plan, uint32_t group)
 {
-    const struct sim_plan_group *g = &plan->groups[group];
-    bool hit = false;
-    for (uint32_t i = 0; i < plan->fault_count; i++) {
-        const struct sim_fault *f = &plan->faults[i];
-        for (uint32_t node = g->first_node; node < g->first_node + g->node_count; node++) {
-            hit = hit || sim_selection_may_hold(plan, &f->targets, node);
-        }
-    }
+    bool hit = hit_count(plan, group, ANY_FAULT) > 0;
     for (uint32_t i = 0; i < plan->swarm_count; i++) {
         hit = hit || plan->swarm[i].group == group;
     }
@@ -378,7 +386,6 @@ static void review_history(const struct sim_plan *plan, uint32_t group, struct s
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
     const bool imported = kafka_value(node, "imported.broker.ids") >= 0;
-    const struct sim_value load = node->settings[KAFKA_SET_LOAD_TIME];
     bool coordinates = false;
     if (node->kind != &kafka_broker_kind || !may_hit(plan, group)) {
         return;
@@ -390,16 +397,40 @@ static void review_history(const struct sim_plan *plan, uint32_t group, struct s
                                        kafka_value(client, "transactional.id") >= 0));
     }
     if (coordinates && (imported || plan->duration_ns >= 3600 * SIM_S) &&
-        load.high == sim_setting_standard(node, KAFKA_SET_LOAD_TIME).high) {
+        !kafka_is_given(node, "coordinator.load.time")) {
         review->warn(review, "coordinator.load.time",
                      "a new coordinator loads as fast as if its log were nearly empty; set this to "
                      "the time in your brokers' log lines \"Finished loading\"");
     }
-    if (imported && node->settings[KAFKA_SET_START_TIME].high ==
-                        sim_setting_standard(node, KAFKA_SET_START_TIME).high) {
+    if (imported && !kafka_is_given(node, "jvm.start.time")) {
         review->warn(review, "jvm.start.time",
                      "the run starts with empty logs, so after a crash or kill a broker returns "
                      "sooner than yours, which must first recover their logs; add that time here");
+    }
+}
+
+/* Rules of the servers of some releases that the model lacks. */
+static void review_release(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
+{
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const uint32_t release = kafka_release(version_of(node));
+    const bool is_broker = node->kind == &kafka_broker_kind;
+    if (is_broker && release < 9) {
+        review->warn(review, "kafka.version",
+                     "Kafka 0.8 also drops a follower from the ISR at replica.lag.max.messages, "
+                     "and its cleaner is off; the model has neither rule");
+    } else if (!is_broker && release < 401 && may_hit(plan, group)) {
+        review->warn(review, "kafka.version",
+                     "the model's candidates do not back off after a lost election, as Kafka's do "
+                     "before 4.1 (controller.quorum.election.backoff.max.ms)");
+    }
+    for (uint32_t i = 0; is_broker && release >= 400 && i < plan->fault_count; i++) {
+        if (plan->faults[i].kind == SIM_FAULT_CLOCK_STEP) {
+            review->warn(review, "kafka.version",
+                         "Kafka 4 refuses records whose time is an hour ahead of the broker's "
+                         "clock (log.message.timestamp.after.max.ms); the model accepts them");
+            break;
+        }
     }
 }
 
@@ -416,6 +447,7 @@ static void review_server(const struct sim_plan *plan, uint32_t group, struct si
     review_limits(plan, group, review);
     review_wipes(plan, group, review);
     review_history(plan, group, review);
+    review_release(plan, group, review);
     review_consumer_groups(node, review);
     if (kafka_value(node, "zookeeper.connect") >= 0 && kafka_release(version_of(node)) >= 400) {
         review->refuse(

@@ -39,7 +39,7 @@ const struct sim_alias kafka_client_aliases[] = {
     {"auto.commit.enable", NULL, "enable.auto.commit"},
     {"fetch.message.max.bytes", NULL, "max.partition.fetch.bytes"},
     {"fetch.wait.max.ms", NULL, "fetch.max.wait.ms"},
-    {"max.in.flight", NULL, "max.in.flight.requests.per.connection"},
+    {"max.in.flight", NULL, KAFKA_IN_FLIGHT},
     {"message.max.bytes", NULL, "max.request.size"},
     {"message.send.max.retries", NULL, "retries"},
     {"message.timeout.ms", NULL, "delivery.timeout.ms"},
@@ -60,7 +60,7 @@ static const struct {
     int64_t value; /* Of a choice: its index. */
 } defaults[] = {
     {"batch.size", 1000000},       {"delivery.timeout.ms", 300000},
-    {"isolation.level", 1},        {"max.in.flight.requests.per.connection", 1000000},
+    {"isolation.level", 1},        {KAFKA_IN_FLIGHT, 1000000},
     {"max.poll.records", 1}, /* Its poll returns one record. */
     {"max.request.size", 1000000}, {"reconnect.backoff.max.ms", 10000},
     {"reconnect.backoff.ms", 100}, {"socket.connection.setup.timeout.ms", 30000},
@@ -81,8 +81,7 @@ int64_t kafka_librdkafka_default(const struct sim_plan_node *node,
     if (strcmp(name, "enable.idempotence") == 0) {
         return transactional;
     }
-    if (strcmp(name, "max.in.flight.requests.per.connection") == 0 &&
-        kafka_value(node, "enable.idempotence") > 0) {
+    if (strcmp(name, KAFKA_IN_FLIGHT) == 0 && kafka_value(node, "enable.idempotence") > 0) {
         return setting->standard.low;
     }
     if (strcmp(name, "socket.timeout.ms") == 0 && transactional) {
@@ -93,6 +92,10 @@ int64_t kafka_librdkafka_default(const struct sim_plan_node *node,
     }
     if (strcmp(name, "linger.ms") == 0 && delivery_ms > 0 && delivery_ms <= setting->standard.low) {
         return delivery_ms - 1;
+    }
+    if (strcmp(name, "sticky.partitioning.linger.ms") == 0) {
+        return kafka_value(node, "linger.ms") < 450000 ? 2 * kafka_value(node, "linger.ms")
+                                                       : 900000;
     }
     for (size_t i = 0; i < sizeof defaults / sizeof *defaults; i++) {
         if (strcmp(name, defaults[i].setting) == 0) {
@@ -108,12 +111,19 @@ void kafka_review_librdkafka(const struct sim_plan_node *node, struct sim_review
                                           "partitioner.adaptive.partitioning.enable",
                                           "socket.connection.setup.timeout.max.ms"};
     for (size_t i = 0; i < sizeof of_java / sizeof *of_java; i++) {
-        const uint32_t index = sim_setting_named(node->kind, of_java[i]);
-        if (index != SIM_NOBODY &&
-            node->settings[index].low != node->kind->settings[index].standard.low) {
+        if (kafka_is_given(node, of_java[i])) {
             kafka_refuse(review, of_java[i],
                          "No such configuration property: only the Java client has %s", of_java[i]);
         }
+    }
+    if (kafka_value(node, "group.protocol") == 0 &&
+        kafka_value(node, "max.poll.interval.ms") < kafka_value(node, "session.timeout.ms")) {
+        kafka_refuse(review, "max.poll.interval.ms",
+                     "_INVALID_ARG: max.poll.interval.ms must be at least session.timeout.ms");
+    }
+    if (kafka_value(node, "reconnect.backoff.max.ms") < kafka_value(node, "reconnect.backoff.ms")) {
+        kafka_refuse(review, "reconnect.backoff.max.ms",
+                     "_INVALID_ARG: this must be at least reconnect.backoff.ms");
     }
     const int64_t delivery_ms = kafka_value(node, "delivery.timeout.ms");
     const int64_t transaction_ms = kafka_value(node, "transaction.timeout.ms");

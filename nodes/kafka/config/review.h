@@ -4,8 +4,12 @@
 
 #include "sim/plan/configuration.h"
 
+#define KAFKA_IN_FLIGHT "max.in.flight.requests.per.connection"
+
 /* A setting by name; -1 if the kind has none such, as for a text or a group that is not set. */
 int64_t kafka_value(const struct sim_plan_node *node, const char *name);
+/* Has the node a setting of this name that differs from its default? */
+bool kafka_is_given(const struct sim_plan_node *node, const char *name);
 /* Does the fault change a setting of some member of the group? */
 bool kafka_changes(const struct sim_plan *plan, const struct sim_fault *fault, uint32_t group);
 void kafka_refuse(struct sim_review *review, const char *setting, const char *format, ...)

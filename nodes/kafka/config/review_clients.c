@@ -36,8 +36,8 @@ static void review_producer(const struct sim_plan *plan, const struct sim_plan_n
                      "ConfigException: an idempotent or transactional producer needs acks=all and "
                      "retries above 0");
     }
-    if (idempotent && kafka_value(node, "max.in.flight.requests.per.connection") > 5) {
-        kafka_refuse(review, "max.in.flight.requests.per.connection",
+    if (idempotent && kafka_value(node, KAFKA_IN_FLIGHT) > 5) {
+        kafka_refuse(review, KAFKA_IN_FLIGHT,
                      "ConfigException: an idempotent producer allows at most 5 requests in flight");
     }
     if (transactional && !idempotent) {
@@ -83,9 +83,7 @@ static void review_protocol(const struct sim_plan_node *node, struct sim_review 
                {"group.remote.assignor", 1}};
     const int64_t protocol = kafka_value(node, "group.protocol");
     for (size_t i = 0; i < sizeof own / sizeof *own; i++) {
-        const uint32_t index = sim_setting_named(node->kind, own[i].setting);
-        if (protocol != own[i].protocol &&
-            node->settings[index].low != sim_setting_standard(node, index).low) {
+        if (protocol != own[i].protocol && kafka_is_given(node, own[i].setting)) {
             kafka_refuse(review, own[i].setting,
                          "ConfigException: %s cannot be set when group.protocol=%s", own[i].setting,
                          protocol ? "consumer" : "classic");
@@ -169,11 +167,19 @@ static void review_versions(const struct sim_plan *plan, const struct sim_plan_n
             "UNSUPPORTED_VERSION: Kafka 4 works only with brokers and clients from 2.1 on");
     }
     for (size_t i = 0; i < sizeof later / sizeof *later; i++) {
-        const uint32_t index = sim_setting_named(node->kind, later[i].setting);
-        if (own < later[i].release && index != SIM_NOBODY &&
-            node->settings[index].low != sim_setting_standard(node, index).low) {
+        if (own < later[i].release && kafka_is_given(node, later[i].setting)) {
             review->warn(review, later[i].setting, "a client of this kafka.version ignores this");
         }
+    }
+    if (own < 207 && plan->fault_count + plan->swarm_count > 0) {
+        review->warn(review, "socket.connection.setup.timeout.ms",
+                     "the model applies this limit, but before 2.7 a client waits for the "
+                     "operating system to give up a connection (KIP-601)");
+    }
+    if (own == 11 && kafka_value(node, "enable.idempotence") > 0 &&
+        kafka_value(node, KAFKA_IN_FLIGHT) > 1) {
+        kafka_refuse(review, KAFKA_IN_FLIGHT,
+                     "ConfigException: an idempotent producer of 0.11 allows 1 request in flight");
     }
     if (older < 205 && kafka_value(node, "enable.idempotence") > 0) {
         review->warn(review, "kafka.version",
