@@ -1,5 +1,5 @@
 /* Measured delays between the regions of real clouds, and measured jitter: the tables of
- * scenarios/data; docs/validation.md names their sources. */
+ * scenarios/data; its README.md names their sources. */
 #ifndef SCENARIOS_REGIONS_H
 #define SCENARIOS_REGIONS_H
 
