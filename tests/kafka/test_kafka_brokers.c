@@ -123,6 +123,40 @@ Test(kafka_brokers, known_keys_without_effect_are_listed_once)
     scenario_release(&s);
 }
 
+/* AbstractConfig.logUnused() only logs them. */
+Test(kafka_brokers, keys_that_kafka_ignores_are_listed_without_a_piece_of_a_secret)
+{
+    static const struct {
+        const char *file, *listed;
+        const char *sets[SETS_MAX];
+    } cases[] = {
+        {"acks=all\nsession.timeout.ms=45000\nschema.registry.url=https://u:hunter2@h\n",
+         "session.timeout.ms, schema.registry.url",
+         {PRODUCER "producer.properties=s.properties"}},
+        {"acks=all\nldap.java.naming.provider.url=x\n",
+         "acks, ldap.java.naming.provider.url",
+         {BROKER "server.properties=s.properties"}},
+        {"sasl.jaas.config=Module required\nhunter2AbC+/\nmy.hunter2\n",
+         "sasl.jaas.config, s.properties:2, s.properties:3",
+         {PRODUCER "producer.properties=s.properties"}},
+        {"message.timeout.ms=1\n",
+         "message.timeout.ms",
+         {PRODUCER "producer.properties=s.properties", PRODUCER "client.library=java"}},
+        {"", "schema.registry.url", {PRODUCER "schema.registry.url=x"}},
+    };
+    struct scenario s;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_properties(cases[i].file);
+        cr_assert_eq(load(&s, cases[i].sets), SIM_OK, "%s", s.errors ? s.errors->message : "");
+        cr_expect_str_eq(s.without_effect, cases[i].listed);
+        scenario_release(&s);
+    }
+    write_properties("acks=all \\\n password=hunter2\n");
+    cr_assert_eq(load(&s, cases[0].sets), SIM_EINVAL);
+    cr_expect(strstr(s.errors->message, "run on") && !strstr(s.errors->message, "hunter2"));
+    scenario_release(&s);
+}
+
 Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
 {
     static const struct {
@@ -132,8 +166,9 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
         {"did you mean \"min.insync.replicas\"", {BROKER "min.insync.replica=2"}},
         {"did you mean \"log.dirs\"", {BROKER "log.dirss=x"}},
         {"did you mean \"retention.ms\"", {TOPIC "--config retension.ms=1"}},
-        {"s.properties:2: kafka_broker has no setting \"acks\"",
+        {"s.properties:2: kafka_broker has no setting \"min.insync.replica\"",
          {BROKER "server.properties=s.properties"}},
+        {"kafka_broker has no setting \"acks\"; it is a setting of", {BROKER "acks=all"}},
         {"did you mean \"message.timeout.ms\"", {PRODUCER "mesage.timeout.ms=1"}},
         {"only librdkafka has the key",
          {PRODUCER "client.library=java", PRODUCER "socket.timeout.ms=100"}},
@@ -177,7 +212,7 @@ Test(kafka_brokers, impossible_configurations_are_refused_with_kafkas_error)
          {"faults=[{'at': '1s', 'admin': {'by': 'a', 'of': 'b', 'set': {'min.insync.replicas': "
           "2}}}]"}},
     };
-    write_properties("\nacks=all\n");
+    write_properties("\nmin.insync.replica=2\n");
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct scenario s;
         cr_assert_eq(load(&s, cases[i].sets), SIM_EINVAL, "%s", cases[i].sets[0]);

@@ -289,6 +289,8 @@ bool load_setting_name(struct load *l, const struct json_at *at, const struct si
                        uint32_t *setting);
 void load_unknown_setting(struct load *l, const struct json_at *at,
                           const struct sim_node_kind *kind, const struct suggestion *suggestion);
+/* The first of a product's node kinds that has a setting of this name; NULL if none has. */
+const struct sim_node_kind *load_owner_of_setting(const char *name);
 /* load_product.c: the first after the nodes, the second after everything else. */
 void load_products(struct load *l, const struct json_at *root);
 void load_review_products(struct load *l, const struct json_at *root);

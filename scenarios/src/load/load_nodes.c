@@ -159,8 +159,7 @@ bool load_setting_name(struct load *l, const struct json_at *at, const struct si
     return false;
 }
 
-/* The first of a product's node kinds that has a setting of this name; NULL if none has. */
-static const struct sim_node_kind *owner_of_setting(const char *name)
+const struct sim_node_kind *load_owner_of_setting(const char *name)
 {
     size_t count;
     const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
@@ -177,7 +176,7 @@ static const struct sim_node_kind *owner_of_setting(const char *name)
 void load_unknown_setting(struct load *l, const struct json_at *at,
                           const struct sim_node_kind *kind, const struct suggestion *suggestion)
 {
-    const struct sim_node_kind *owner = owner_of_setting(suggestion->word);
+    const struct sim_node_kind *owner = load_owner_of_setting(suggestion->word);
     if (owner && kind->configuration) {
         load_error_key(l, at, "%s has no setting \"%.60s\"; it is a setting of %s", kind->name,
                        suggestion->word, owner->name);

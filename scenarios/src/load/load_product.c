@@ -23,17 +23,6 @@ struct product { /* The state while one group is loaded or reviewed. */
 
 /* ---- Keys that are no settings ------------------------------------------------------------- */
 
-static bool is_known(const char *const *keys, const char *key)
-{
-    for (; *keys; keys++) {
-        const size_t length = strcspn(*keys, "*");
-        if (strncmp(*keys, key, length) == 0 && ((*keys)[length] || !key[length])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void note_without_effect(struct load *l, const char *key)
 {
     char *list = l->scenario->without_effect;
@@ -53,36 +42,50 @@ static void note_without_effect(struct load *l, const char *key)
     l->scenario->without_effect = list;
 }
 
-/* `kind`: also suggest its settings; may be NULL. */
+/* A product ignores the keys that it does not know, such as those of plug-ins and of its other
+ * programs. In its own file, only a typo in a key that the model has is refused. `kind`: also
+ * suggest its settings; may be NULL, like `property`. */
 static void other_key(struct load *l, const struct json_at *at, const char *key,
-                      const char *const *known, const struct sim_node_kind *kind)
+                      const char *const *known, const struct sim_node_kind *kind,
+                      const struct property *property)
 {
     struct suggestion suggestion = {.word = key};
-    if (known && is_known(known, key)) {
+    const struct sim_dialect *dialect = kind ? kind->configuration->dialect : NULL;
+    if ((known && properties_lists(known, key)) ||
+        (dialect && properties_lists(dialect->keys, key))) {
         note_without_effect(l, key);
         return;
     }
     for (uint32_t i = 0; kind && i < kind->setting_count; i++) {
         suggest_consider(&suggestion, kind->settings[i].name);
     }
-    for (; known && *known; known++) {
-        suggest_consider(&suggestion, *known);
-    }
-    const struct sim_dialect *dialect = kind ? kind->configuration->dialect : NULL;
-    if (dialect && is_known(dialect->keys, key)) {
-        note_without_effect(l, key);
-        return;
+    for (const char *const *other = known; other && *other; other++) {
+        suggest_consider(&suggestion, *other);
     }
     for (const char *const *other = dialect ? dialect->keys : NULL; other && *other; other++) {
         suggest_consider(&suggestion, *other);
     }
-    if (kind && kind->configuration->file_key) {
+    if (!kind) {
+        load_unknown(l, at, "configuration key", &suggestion, "check its spelling");
+        return;
+    }
+    if (kind->configuration->file_key) {
         suggest_consider(&suggestion, kind->configuration->file_key);
     }
-    if (kind) {
+    const bool is_near = suggestion.nearest && suggestion.distance <= PROPERTIES_TYPO_MAX;
+    const bool is_typo = is_near && known && properties_lists(known, suggestion.nearest) &&
+                         sim_setting_named(kind, suggestion.nearest) != SIM_NOBODY;
+    if (property
+            ? is_typo && !load_owner_of_setting(key)
+            : !dialect || is_near || !properties_may_print(key) || load_owner_of_setting(key)) {
         load_unknown_setting(l, at, kind, &suggestion);
-    } else {
-        load_unknown(l, at, "configuration key", &suggestion, "check its spelling");
+    } else if (!property || load_owner_of_setting(key) ||
+               (properties_may_print(key) && *property->value)) {
+        note_without_effect(l, key);
+    } else { /* The line may be the rest of a password. */
+        char place[sizeof l->within];
+        (void)snprintf(place, sizeof place, "%.*s", (int)strlen(l->within) - 2, l->within);
+        note_without_effect(l, place);
     }
 }
 
@@ -148,11 +151,25 @@ static void apply(struct product *p, const struct json_at *at, const struct sim_
     }
 }
 
-static void note_dialect(struct product *p, const char *key)
+static bool is_of_dialect(const struct product *p, const char *key)
 {
     const struct sim_configuration *c = p->node->kind->configuration;
-    if (c->dialect && !p->dialect_key[0] && is_known(c->dialect->keys, key) &&
-        !is_known(c->keys, key)) {
+    return c->dialect && properties_lists(c->dialect->keys, key) && !properties_lists(c->keys, key);
+}
+
+/* Does the scenario itself choose the first implementation? */
+static bool rules_out_dialect(const struct product *p)
+{
+    const struct sim_node_kind *kind = p->node->kind;
+    const struct sim_setting *row =
+        &kind->settings[sim_setting_named(kind, kind->configuration->dialect->setting)];
+    const char *choice = cJSON_GetStringValue(cJSON_GetObjectItem(p->config.json, row->name));
+    return choice && strcasecmp(choice, row->choices[0]) == 0;
+}
+
+static void note_dialect(struct product *p, const char *key)
+{
+    if (!p->dialect_key[0] && is_of_dialect(p, key)) {
         (void)snprintf(p->dialect_key, sizeof p->dialect_key, "%s", key);
     }
 }
@@ -200,11 +217,20 @@ static void load_property(struct product *p, struct json_at at, const char *file
 {
     const struct sim_node_kind *kind = p->node->kind;
     const struct sim_setting *setting = find_setting(p, property->key);
+    if (is_of_dialect(p, property->key) && rules_out_dialect(p)) {
+        note_without_effect(p->l, property->key);
+        return;
+    }
     note_dialect(p, property->key);
     if (!setting) {
-        other_key(p->l, &at, property->key, kind->configuration->keys, kind);
+        other_key(p->l, &at, property->key, kind->configuration->keys, kind, property);
     } else if (setting->type == SIM_SETTING_GROUP) {
         note_without_effect(p->l, property->key); /* The file has addresses, not groups. */
+    } else if (setting->type != SIM_SETTING_TEXT && strpbrk(property->value, "=:")) {
+        /* Any other message would quote the value. */
+        load_error(p->l, &at,
+                   "the value of %s is invalid; does its line run on into another setting?",
+                   setting->name);
     } else {
         cJSON *json = value_as_json(setting, properties_trimmed(property));
         const char *const line[] = {property->key, "=", properties_trimmed(property), "\n"};
@@ -262,7 +288,7 @@ static void load_given(struct product *p)
         if (setting && setting->type != SIM_SETTING_GROUP) {
             apply(p, &at, setting);
         } else if (at.json != file.json && sim_setting_named(kind, at.key) == SIM_NOBODY) {
-            other_key(p->l, &at, at.key, kind->configuration->keys, kind);
+            other_key(p->l, &at, at.key, kind->configuration->keys, kind, NULL);
         }
     }
     if (p->dialect_key[0]) {
@@ -388,7 +414,7 @@ static void key_in_text(struct sim_review *review, const char *setting, const ch
 {
     const struct product *p = (const struct product *)review;
     const struct json_at at = json_member(&p->config, setting);
-    other_key(p->l, &at, key, known, NULL);
+    other_key(p->l, &at, key, known, NULL, NULL);
 }
 
 static void review_group(struct product *p)

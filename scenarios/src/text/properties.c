@@ -1,5 +1,6 @@
 #include "scenarios/src/text/properties.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "scenarios/src/text/decode.h"
@@ -136,4 +137,26 @@ const char *properties_trimmed(const struct property *property)
         value[length - 1] = '\0';
     }
     return value + strspn(value, BLANKS "\r\n");
+}
+
+bool properties_lists(const char *const *keys, const char *key)
+{
+    for (; *keys; keys++) {
+        const size_t length = strcspn(*keys, "*");
+        if (strncmp(*keys, key, length) == 0 && ((*keys)[length] || !key[length])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool properties_may_print(const char *key)
+{
+    const size_t first = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789");
+    size_t length = first;
+    while (isalnum((unsigned char)key[length]) || (key[length] && strchr("._-", key[length]))) {
+        length++;
+    }
+    return islower((unsigned char)*key) && first <= 20 && key[first] == '.' && !key[length] &&
+           length < 200;
 }

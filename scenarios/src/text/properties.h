@@ -25,4 +25,11 @@ SIM_NODISCARD bool properties_read(struct properties *properties, char *text);
 /* A value without surrounding blanks, as Kafka's ConfigDef uses it. */
 const char *properties_trimmed(const struct property *property);
 
+#define PROPERTIES_TYPO_MAX 2 /* An unknown key this many edits from a real one is a typo. */
+
+/* Is the key in a NULL-terminated list, in which a final '*' stands for any ending? */
+bool properties_lists(const char *const *keys, const char *key);
+/* Does a text look like a key? Anything else may be a piece of a password or a certificate. */
+bool properties_may_print(const char *key);
+
 #endif
