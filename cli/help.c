@@ -254,7 +254,7 @@ const struct command commands[] = {
         {"properties", "FILE", "a broker's server.properties"},
         {"groups", "FILE", "the output of `kafka-consumer-groups.sh --describe --all-groups`"},
         {"version", "NAME", "your Kafka version, such as zk-2.8, kraft-4.0, 3.5.1 or "
-            "Confluent's 7.5 (default: from the files, or guessed)"}),
+            "Confluent's 7.5 (default: from the files, or guessed)"}, KAFKA_SET),
      LINES("The import detects the format of a FILE: a compose file, KAFKA_* variables, Strimzi's "
             "Kafka, KafkaNodePool and KafkaTopic, a server.properties, a broker's log with its "
             "settings, or the output of `kafka-topics.sh --describe`, `kcat -L` (text or JSON), "
@@ -304,7 +304,7 @@ const struct command commands[] = {
         {"release", "VERSION", "the release of Kafka (default: 3.9.1 for kraft-3.9, 4.0.1 for "
             "kraft-4.0, and otherwise that of `servers get`)"},
         {"log", "FILE", "write the log lines of all real nodes"}, KAFKA_SET, JSON),
-     LINES("The exit code is 1 if a row differs, and 2 if the scenario cannot be played."),
+     LINES("The exit code is 1 if a row differs or a part was not tested, and 2 if the scenario cannot be played."),
         .takes_scenario = true},
     {own, "maelstrom", "test --bin FILE [OPTION]... [ARGUMENT]...",
      "Tests a program with Maelstrom's command line, in virtual time.",

@@ -49,6 +49,7 @@ cli_sources = files(
   'kafka/import/inputs.c',
   'kafka/import/kcat.c',
   'kafka/import/printed.c',
+  'kafka/import/script.c',
   'kafka/import/settings.c',
   'kafka/import/strimzi.c',
   'kafka/import/variables.c',

@@ -57,6 +57,32 @@ static bool complain(const struct cluster *c, const char *file)
     return errors_in(file, c->problem_line, "%s", c->problem);
 }
 
+/* The name of the server setting in "NAME=VALUE"; NULL if it is none. */
+static const char *setting_in(const char *set)
+{
+    for (uint32_t i = 0; i < KAFKA_SET_COUNT; i++) {
+        const char *name = kafka_server_settings[i].name;
+        if (strncmp(set, name, strlen(name)) == 0 && set[strlen(name)] == '=') {
+            return name;
+        }
+    }
+    return NULL;
+}
+
+/* "nodes[GROUP].config.NAME=VALUE" for a server setting, else a copy; to be freed. */
+static char *with_path(const char *set, uint32_t group)
+{
+    char *text;
+    size_t size;
+    FILE *stream = cluster_text(&text, &size);
+    if (setting_in(set)) {
+        fprintf(stream, "nodes[%u].config.", group);
+    }
+    fputs(set, stream);
+    (void)fclose(stream);
+    return text;
+}
+
 /* ---- import -------------------------------------------------------------------------------- */
 
 /* For a file that a compose file or a runbook names. Anything but a regular file might never end.
@@ -80,33 +106,51 @@ static bool take_file(struct survey *s, const char *file, enum survey_format usu
     return !file || (text && survey_read(s, file, text, usual));
 }
 
+/* A setting replaces that of all inputs, before topics inherit it. */
+static bool take_set(struct survey *s, const char *set)
+{
+    char *value = survey_print(s, "%s", set);
+    const char *key = strsep(&value, "=");
+    if (value && survey_is_key(key)) {
+        return survey_set(s, &(struct survey_pair){key, value, {"--set"}},
+                          (struct survey_scope){SURVEY_ALL, SURVEY_GIVEN});
+    }
+    survey_note(&s->sets, survey_own(s, with_path(set, 1)));
+    return true;
+}
+
 static bool import(int argc, char **argv)
 {
     const char *words[INPUTS_MAX] = {NULL};
     const char *topics = NULL, *racks = NULL, *groups = NULL, *properties = NULL;
     const char *version = NULL, *out = NULL;
+    struct option_list sets = {0};
     const struct option_row options[] = {{"topics", OPTION_TEXT, &topics, NULL},
                                          {"racks", OPTION_TEXT, &racks, NULL},
                                          {"properties", OPTION_TEXT, &properties, NULL},
                                          {"groups", OPTION_TEXT, &groups, NULL},
                                          {"version", OPTION_TEXT, &version, NULL},
                                          {"out", OPTION_FILE, &out, NULL},
+                                         {"set", OPTION_LIST, &sets, NULL},
                                          {NULL, OPTION_FLAG, NULL, NULL}};
     if (!options_read(options, argc, argv, words, 0, INPUTS_MAX)) {
         return false;
     }
-    if (!out || !(words[0] || topics || properties)) {
-        return errors_add("import needs a FILE or --topics FILE, and --out CLUSTER.json");
-    }
     struct survey s = {.read_file = read_if_there};
     struct cluster c = {0};
-    bool good = take_file(&s, racks, SURVEY_RACKS, out) &&
+    bool good = ((out && (words[0] || topics || properties)) ||
+                 errors_add("import needs a FILE or --topics FILE, and --out CLUSTER.json")) &&
+                take_file(&s, racks, SURVEY_RACKS, out) &&
                 take_file(&s, topics, SURVEY_TOPICS, out) &&
                 take_file(&s, groups, SURVEY_GROUPS, out) &&
                 take_file(&s, properties, SURVEY_PROPERTIES, out);
     for (size_t i = 0; good && i < INPUTS_MAX; i++) {
         good = take_file(&s, words[i], SURVEY_UNKNOWN, out);
     }
+    for (size_t i = 0; good && i < sets.count; i++) {
+        good = take_set(&s, sets.items[i]);
+    }
+    free((void *)sets.items);
     char *text = good && survey_assemble(&s, &c, version) ? cluster_import(&c, &s) : NULL;
     good = text && output_write(out, text, strlen(text));
     if (good) {
@@ -122,8 +166,13 @@ static bool import(int argc, char **argv)
 
 /* ---- what-if and plan ---------------------------------------------------------------------- */
 
-static void print_summary(const struct cluster *c)
+/* Nothing with --json. */
+static void print_summary(const struct cluster *c, const struct cluster_findings *findings)
 {
+    if (findings->json) {
+        return;
+    }
+    gaps_print(&findings->gaps, stdout);
     uint32_t counts[CLUSTER_OFFLINE + 1] = {0};
     for (uint32_t i = 0; i < c->partition_count; i++) {
         counts[c->partitions[i].initial]++;
@@ -195,6 +244,7 @@ static bool print_json(const struct cluster *c, struct cluster_findings *finding
     cJSON_AddBoolToObject(json, "loss", findings->loss);
     cJSON_AddBoolToObject(json, "outage", findings->outage);
     cJSON_AddBoolToObject(json, "unfinished", findings->unfinished);
+    gaps_json(&findings->gaps, json);
     cJSON *list = cJSON_AddArrayToObject(json, "assumptions");
     for (const char *line; (line = survey_line(&rest));) {
         cJSON_AddItemToArray(list, cJSON_CreateString(line));
@@ -230,15 +280,22 @@ static bool read_gates(const char *text, bool gates[GATES])
     return true;
 }
 
+/* A step without effect cannot hide harm, but input that was left out can. */
 static int apply_gates(const struct cluster *c, const struct cluster_findings *findings,
                        const bool gates[GATES])
 {
+    bool hides = false;
+    for (uint32_t i = 0; i < findings->gaps.count; i++) {
+        hides |= gates[GATE_ASSUMPTION] ||
+                 (memchr(gates, true, GATES) && findings->gaps.items[i].kind != GAP_NO_EFFECT);
+    }
     const char *reason = gates[GATE_LOSS] && findings->loss       ? "acknowledged records are lost"
                          : gates[GATE_OUTAGE] && findings->outage ? "there is an outage"
                          : gates[GATE_UNFINISHED] && findings->unfinished ? "a move does not finish"
                          : gates[GATE_ASSUMPTION] && (assumptions_of(c) || *findings->assumptions)
                              ? "the results rest on assumptions"
-                             : NULL;
+                         : hides ? "a part was not tested"
+                                 : NULL;
     if (reason) {
         (void)fflush(stdout);
         errors_note("--fail-on: %s", reason);
@@ -256,32 +313,6 @@ static bool load(struct cluster *c, struct scenario *scenario, const char *file,
             set_count > 0 ? "; --set takes a path of that scenario, or a broker setting" : "");
     }
     return cluster_from_scenario(c, scenario) || complain(c, file);
-}
-
-/* The name of the server setting in "NAME=VALUE"; NULL if it is none. */
-static const char *setting_in(const char *set)
-{
-    for (uint32_t i = 0; i < KAFKA_SET_COUNT; i++) {
-        const char *name = kafka_server_settings[i].name;
-        if (strncmp(set, name, strlen(name)) == 0 && set[strlen(name)] == '=') {
-            return name;
-        }
-    }
-    return NULL;
-}
-
-/* "nodes[GROUP].config.NAME=VALUE" for a server setting, else a copy; to be freed. */
-static char *with_path(const char *set, uint32_t group)
-{
-    char *text;
-    size_t size;
-    FILE *stream = cluster_text(&text, &size);
-    if (setting_in(set)) {
-        fprintf(stream, "nodes[%u].config.", group);
-    }
-    fputs(set, stream);
-    (void)fclose(stream);
-    return text;
 }
 
 /* A setting without a path goes to the controller's group, where the import writes all settings. A
@@ -322,6 +353,30 @@ void cluster_release_sets(struct option_list *sets)
         free((void *)sets->items[i]);
     }
     free((void *)sets->items);
+}
+
+/* Each --set of a setting that the model lacks, or that every topic overrides. */
+static void find_idle_sets(const struct cluster *c, const struct option_list *sets,
+                           struct gaps *gaps)
+{
+    uint32_t own = UINT32_MAX;
+    for (uint32_t i = 0; i < c->topic_count; i++) {
+        own &= c->topics[i].own;
+    }
+    for (size_t i = 0; i < sets->count; i++) {
+        char key[100] = "";
+        (void)sscanf(sets->items[i], "%*[^.].config.%99[^=]", key);
+        const bool is_overridden =
+            (strcmp(key, "min.insync.replicas") == 0 && own >> KAFKA_CONFIG_MIN_ISR & 1) ||
+            (survey_starts(key, "unclean.leader.election.en") && own >> KAFKA_CONFIG_UNCLEAN & 1);
+        const bool is_ignored = strchr(key, '.') && !setting_in(strstr(sets->items[i], key)) &&
+                                c->scenario->without_effect &&
+                                strstr(c->scenario->without_effect, key);
+        if (is_overridden || is_ignored) {
+            gaps_add(gaps, GAP_NO_EFFECT, "--set %s, because %s", key,
+                     is_ignored ? "the model ignores it" : "every topic has its own value");
+        }
+    }
 }
 
 #define PLAN_OPTION_COUNT 5
@@ -378,20 +433,23 @@ static bool plan(struct cluster *c, const char *file, const struct plan_options 
     if (load.rate < 1 || load.rate > 1000000000) {
         return errors_add("--rate: expected 1 to 1000000000 records a second");
     }
+    const struct cluster given_cluster = *c; /* Without the brokers that the runbook adds. */
     struct runbook runbook = {0};
     const struct runbook_files files = {catalogue_file(file), read_if_there};
     int64_t *sizes = cluster_alloc(c->partition_count, sizeof *sizes);
     char *text = NULL;
-    const bool good =
+    bool good =
         read_quantity("record-size", given->record_size, UNITS_SIZE, "1GB", &load.record_bytes) &&
         read_quantity("bandwidth", given->bandwidth, UNITS_RATE, "1TB/s", &load.bandwidth) &&
         read_quantity("partition-size", given->partition_size, UNITS_SIZE, "32TiB",
                       &load.usual_bytes) &&
         (!given->log_dirs || read_sizes(c, given->log_dirs, sizes, &load)) &&
-        (text = read_text(file)) &&
-        ((runbook_read(&runbook, c, text, &files) &&
-          runbook_plan(&runbook, c, &load, all, findings)) ||
-         complain(c, file));
+        (text = read_text(file)) && (runbook_read(&runbook, c, text, &files) || complain(c, file));
+    if (good) {
+        runbook_find_gaps(&runbook, c, &load, &findings->gaps);
+        print_summary(&given_cluster, findings);
+        good = runbook_plan(&runbook, c, &load, all, findings) || complain(c, file);
+    }
     runbook_release(&runbook);
     free(sizes);
     free(text);
@@ -427,14 +485,16 @@ static int examine(int argc, char **argv, bool plans)
     for (size_t i = 0; good && i < fail_on.count; i++) {
         good = read_gates(fail_on.items[i], gates);
     }
+    if (good) {
+        cluster_find_gaps(&c, &findings.gaps);
+        find_idle_sets(&c, &sets, &findings.gaps);
+    }
     cluster_release_sets(&sets);
     free((void *)fail_on.items);
-    if (good && !json) {
-        print_summary(&c);
-    }
     if (good && plans) {
         good = plan(&c, words[1], &given, all, &findings);
     } else if (good) {
+        print_summary(&c, &findings);
         cluster_what_if(&c, all, &findings);
     }
     if (good && !json) {

@@ -47,9 +47,9 @@ static void make_cluster(struct cluster *c, const struct scenario *scenario)
     *c = (struct cluster){.scenario = scenario, .version = KAFKA_KRAFT_3_6, .hands_over = true};
     c->rules = kafka_rules(c->version);
     REQUIRE(cluster_read_racks(c, "1 a\n2 b\n3 c\n4 a\n5 b\n6 c\n7 a\n8 b\n9 c\n"));
-    struct cluster_topic *topic =
-        cluster_append((void *)&c->topics, &c->topic_count, sizeof *topic);
-    *topic = (struct cluster_topic){.name = "events", .count = 24, .min_isr = 2};
+    struct cluster_topic *topic = cluster_add_topic(c, "events");
+    topic->count = 24;
+    topic->min_isr = 2;
     for (uint32_t i = 0; i < topic->count; i++) {
         struct kafka_assignment a = {0};
         for (uint32_t n = 0; n < 3; n++) {

@@ -27,7 +27,7 @@ def agrees(measure: str, model: float, real: list[float]) -> bool:
     if measure.endswith("_s"):
         return min(min(real) * 0.8, min(real) - 1) <= model <= max(max(real) * 1.2, max(real) + 1)
     middle = sorted(real)[len(real) // 4 : len(real) - len(real) // 4]
-    return middle[0] // 2 <= model <= middle[-1] * 2
+    return middle[0] // 2 <= model <= middle[-1] * 2 and (model > 0 or middle[0] == 0)
 
 
 def scenario_file(name: str, folder: str) -> Path:

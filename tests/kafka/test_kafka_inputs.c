@@ -264,6 +264,9 @@ Test(kafka_inputs, names_the_cause_and_the_remedy_of_bad_input)
          "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\nspec: {replicas: 1, roles: "
          "[broker]}\n",
          "has the role controller"},
+        {"kind: StatefulSet\nspec: {containers: [{image: 'bitnami/kafka:3.4', env: hunter2}]}\n",
+         "its StatefulSet is not read"},
+        {VARIABLE("KAFKA_BROKER_RACK: a password=hunter2"), "run on into another setting"},
         {"hunter2\n", "the format is unknown"},
     };
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
@@ -374,4 +377,174 @@ Test(kafka_inputs, splits_several_assignments_on_a_line)
     cr_assert_eq(fallacy(GIVEN), 0, "%s", output);
     cr_expect(has("\"unclean.leader.election.enable\": true"));
     cr_expect(!has("hunter2"));
+}
+
+/* ---- Scripts ------------------------------------------------------------------------------- */
+
+#define CREATE "kafka-topics.sh --bootstrap-server $$K --create --topic "
+#define ALTER "kafka-configs.sh --bootstrap-server k:1 --alter "
+
+/* Three brokers, and a service that creates the topic a and then runs `script`. */
+static void write_script(const char *script)
+{
+    write_file("script", script);
+    write_file("given",
+               SERVICE "    scale: 3\n    environment: [KAFKA_ZOOKEEPER_CONNECT=z]\n"
+                       "  init:\n    image: apache/kafka:3.9.0\n    entrypoint: sh -ec\n"
+                       "    command:\n    - |\n      " CREATE "a --replication-factor 3\n");
+    shell("sed 's/^/      /' $D/script >>$D/given");
+}
+
+Test(kafka_inputs, reads_a_script_as_a_shell_does)
+{
+    static const char *const cases[][2] = {
+        {"# " CREATE "b\n", "1 partition of 1 topic"},
+        {"echo 'it''s' \"" CREATE "b\" # ; " CREATE "c\n", "1 partition of 1 topic"},
+        {"cat <<-'END' | kafka-console-producer.sh\n" CREATE "b\n\tEND\n" CREATE "c\n", "2 topics"},
+        {"echo a#b; " CREATE "\"b\"'c' \\\n  --partitions=4 >/dev/null 2>&1 &\nwait\n",
+         "5 partitions"},
+        {"until kafka-topics.sh --list; do sleep 1; done &&\n timeout 9 /bin/" CREATE "b\n",
+         "2 topics"},
+        {"bash -o pipefail -c '" CREATE "b; " CREATE "c'\n", "3 topics"},
+        {"exit 0\n" CREATE "b\n", "1 partition of 1 topic"},
+        {CREATE "a --if-not-exists --partitions 9\n", "1 partition of 1 topic"},
+        {"kafka-topics --alter --topic a --partitions 9\n", "9 partitions of 1 topic"},
+        {CREATE "b --partitions 2\nkafka-topics --delete --topic a\n", "2 partitions of 1 topic"},
+        {ALTER "--entity-type users --entity-name u --add-config 'SCRAM=[password=hunter2]'\n",
+         "1 topic"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_script(cases[i][0]);
+        EXPECT_EXIT(0, GIVEN, cases[i][1]);
+        cr_expect(!has(CLUSTER_UNREAD), "%s", cases[i][0]);
+        expect_no_secret();
+    }
+    EXPECT_EXIT(0, (IMPORT IN "script.yml"), "3 partitions of 1 topic", "line 7 of the script");
+    write_script("");
+    shell("yes '      echo a long script' | head -n 5000 >>$D/given; echo '      kafka-topics "
+          "--create --topic z' >>$D/given");
+    EXPECT_EXIT(0, GIVEN, "2 topics");
+}
+
+Test(kafka_inputs, applies_the_configs_that_a_script_alters)
+{
+    write_script(
+        ALTER "--topic a --add-config 'cleanup.policy=[compact,delete], min.insync.replicas=3'\n");
+    EXPECT_EXIT(0, GIVEN);
+    cr_expect(has("cleanup.policy=compact,delete --config min.insync.replicas=3"));
+    EXPECT_EXIT(1, WHAT_IF " --fail-on outage", "there is an outage");
+    write_script(ALTER
+                 "--topic a --add-config min.insync.replicas=3\n" ALTER
+                 "--entity-type topics --entity-name a --delete-config min.insync.replicas\n");
+    EXPECT_EXIT(0, GIVEN);
+    EXPECT_EXIT(0, WHAT_IF " --fail-on outage");
+    write_script(ALTER "--entity-type brokers --entity-default --add-config "
+                       "min.insync.replicas=3,ssl.key.password=hunter2\n");
+    EXPECT_EXIT(0, GIVEN, "ssl.key.password");
+    expect_no_secret();
+    EXPECT_EXIT(1, WHAT_IF " --fail-on outage", "there is an outage");
+}
+
+Test(kafka_inputs, names_each_part_of_a_script_that_it_does_not_understand)
+{
+    static const char *const cases[][2] = {
+        {"for t in b c; do " CREATE "$$t; done\n", "computes"},
+        {"[ -f x ] && " ALTER "--topic a --add-config min.insync.replicas=3\n",
+         "under a condition"},
+        {"if true; then " CREATE "b --replication-factor 3; fi\n", "under a condition"},
+        {"grep -q x y || kafka-topics --delete --topic a\n", "under a condition"},
+        {ALTER "--topic b --add-config min.insync.replicas=3\n", "no earlier command creates"},
+        {ALTER "--topic a --add-config-file hunter2\n", "options that the import cannot apply"},
+        {CREATE "b --replica-assignment 1001:1002:1003\n", "only the size"},
+        {"/scripts/init.sh hunter2\n", "runs a command"},
+        {"x=$$(" CREATE "b)\n", "runs a command"},
+        {"sh <<END\nhunter2\nEND\n", "runs a command"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_script(cases[i][0]);
+        EXPECT_EXIT(0, GIVEN, "line 2 of the script", cases[i][1]);
+        expect_no_secret();
+        EXPECT_EXIT(0, WHAT_IF);
+        cr_expect(survey_starts(output, "Not tested: line 2 of the script"), "%s", output);
+    }
+    EXPECT_EXIT(1, WHAT_IF " --json --fail-on loss", "\"not_understood\"", "a part was not tested");
+    write_file("listing", "Topic: a PartitionCount: 1 Configs: \nTopic: a Partition: 0 Leader: "
+                          "1001 Replicas: 1001,1002,1003 Isr: 1001,1002,1003\n");
+    EXPECT_EXIT(0, GIVEN " $D/listing");
+    EXPECT_EXIT(0, WHAT_IF " --fail-on loss");
+}
+
+Test(kafka_inputs, finds_commands_wherever_an_input_has_them)
+{
+    static const char *const cases[][2] = {
+        {SERVICE "    post_start: [{command: kafka-topics --create --topic b --partitions 7}]\n",
+         "7 partitions"},
+        {SERVICE
+         "    healthcheck: {test: [CMD-SHELL, kafka-topics --create --topic b --partitions 7]}\n",
+         "7 partitions"},
+        {"KAFKA_NODE_ID=1\ndocker exec k kafka-topics --create --topic b --partitions 7\n",
+         "7 partitions"},
+        {SERVICE "  i: {image: x, command: kafka-topics --create --topic b && true}\n",
+         "no shell gets"},
+        {SERVICE "  i: {image: x, command: rpk topic create b}\n", "runs a command"},
+        {SERVICE "  i: {image: x, profiles: [p], command: kafka-topics --create --topic b}\n",
+         "under a condition"},
+        {SERVICE "    volumes: [a:/docker-entrypoint-initdb.d]\n", "may change topics"},
+        {VARIABLE("KAFKA_ZOOKEEPER_CONNECT: z") "    command: sh -c 'export "
+                                                "KAFKA_NUM_PARTITIONS=2; /run'\n",
+         "sets a variable"},
+        {VARIABLE(
+             "KAFKA_ZOOKEEPER_CONNECT: z") "    command: kafka-server-start.sh s --override a=b\n",
+         "a broker's log"},
+        {SERVICE "---\nkind: Job\nspec: {containers: [{image: apache/kafka}]}\n", "the Job in"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_file("given", cases[i][0]);
+        EXPECT_EXIT(0, GIVEN, cases[i][1]);
+    }
+}
+
+/* ---- --set, and gaps ----------------------------------------------------------------------- */
+
+Test(kafka_inputs, lets_set_replace_what_the_inputs_say_or_lack)
+{
+    EXPECT_EXIT(0, IMPORT COMPOSE " --set min.insync.replicas=3 --set duration=7s");
+    cr_expect(has("\"min.insync.replicas\": 3") && has("\"7s\""));
+    EXPECT_EXIT(0, IMPORT IN "kcat.txt --set min.insync.replicas=1 --set ssl.key.password=hunter2");
+    cr_expect(!has("min.insync.replicas=2"));
+    expect_no_secret();
+    EXPECT_EXIT(2, IMPORT COMPOSE " --set min.insync.replicas=x", "expected a whole number");
+}
+
+Test(kafka_inputs, says_first_what_was_not_tested)
+{
+    write_file("given", SERVICE);
+    EXPECT_EXIT(0, GIVEN);
+    EXPECT_EXIT(0, WHAT_IF, "Not tested: your topics");
+    write_file("given", LISTING "\n");
+    EXPECT_EXIT(0, GIVEN);
+    EXPECT_EXIT(0, WHAT_IF " --json", "\"gaps\":\t[]");
+    EXPECT_EXIT(0, WHAT_IF " --set min.insync.replicas=3", "Not tested: --set min.insync.replicas");
+    EXPECT_EXIT(0, WHAT_IF " --set nodes[1].config.log.dirs=x", "Not tested: --set log.dirs");
+    EXPECT_EXIT(1,
+                WHAT_IF " --fail-on loss --set kafka.version=kraft-3.6 --set 'topics=--topic "
+                        "orders --replication-factor 3; --alter --topic orders --add-config "
+                        "min.insync.replicas=4 --partitions 2'",
+                "Not tested: writes", "that --alter changes");
+    write_file("steps", "return 1\nset min.insync.replicas=3\n");
+    EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10", "no all-clear", "step 2, `set min");
+    cr_expect(
+        survey_starts(output, "Not tested: step 1, `return 1`, because these brokers are up"));
+    cr_expect_null(strstr(output, "no step leaves"));
+    EXPECT_EXIT(0, "kafka plan $D/c.json $D/steps --rate 10 --json", "\"no_effect\"");
+}
+
+Test(kafka_inputs, names_the_consumer_groups_that_a_scenario_has_no_room_for)
+{
+    shell("cd $D; (echo GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID; for i "
+          "in $(seq 600); do echo g$i t$i 0 1 2 1 m; done) >groups");
+    shell("cd $D; for i in $(seq 600); do echo Topic: t$i PartitionCount: 1 Configs:; echo Topic: "
+          "t$i Partition: 0 Leader: 1 Replicas: 1 Isr: 1; done >given");
+    EXPECT_EXIT(0, GIVEN " $D/groups", "600 topics");
+    EXPECT_EXIT(0, WHAT_IF, "Not tested: there are too many consumer groups");
 }

@@ -66,6 +66,7 @@ Test(kafka_verify, tolerances)
     cr_expect(verify_agrees(false, 2, counts, 4) && verify_agrees(false, 10, counts, 4));
     cr_expect_not(verify_agrees(false, 1, counts, 4) || verify_agrees(false, 11, counts, 4));
     cr_expect_not(verify_agrees(false, 1, (const uint64_t[]){0}, 1));
+    cr_expect_not(verify_agrees(false, 0, (const uint64_t[]){1}, 1));
 }
 
 Test(kafka_verify, the_last_leader_decides_what_is_lost, .init = begin, .fini = end)
@@ -157,6 +158,40 @@ Test(kafka_verify, one_figure_or_error_that_differs_fails_the_command, .init = b
     verify_note_error(&model, "NETWORK_EXCEPTION");
     real.figures[PRODUCERS][VERIFY_ACKED_LOST] = 0;
     cr_expect_eq(verify_report(&v, &scenario, &models, &reals, true), EXIT_UNMET);
+}
+
+Test(kafka_verify, a_loss_that_only_kafka_has_is_no_agreement, .init = begin, .fini = end)
+{
+    uint64_t lossy[CONSUMERS + 1][VERIFY_FIGURES];
+    verify_tally_finish(tally);
+    model.error_count = 0;
+    model.figures[PRODUCERS][VERIFY_ACKED_LOST] = 0;
+    memcpy(lossy, model.figures, sizeof lossy);
+    struct verify_run runs[] = {model, model, {.figures = lossy}};
+    const struct verify_runs models = {&model, 1, 1}, reals = {runs, 3, 1};
+    cr_redirect_stdout();
+    cr_expect_eq(verify_report(&v, &scenario, &models, &reals, false), EXIT_MET);
+    lossy[PRODUCERS][VERIFY_ACKED_LOST] = 100;
+    cr_expect_eq(verify_report(&v, &scenario, &models, &reals, false), EXIT_UNMET);
+}
+
+Test(kafka_verify, equal_rows_are_no_agreement_without_evidence, .init = begin, .fini = end)
+{
+    const struct verify_runs both = {&model, 1, 1};
+    struct gaps died = {0};
+    verify_tally_finish(tally);
+    cr_redirect_stdout();
+    cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_MET);
+    gaps_add(&died, GAP_WORKER_DIED, "broker1");
+    v.gaps = &died;
+    cr_expect_eq(verify_report(&v, &scenario, &both, &both, true), EXIT_UNMET);
+    v.gaps = NULL;
+    const uint64_t at_ns = scenario.plan.faults[0].at_ns;
+    scenario.plan.faults[0].at_ns = scenario.plan.duration_ns;
+    cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_UNMET);
+    scenario.plan.faults[0].at_ns = at_ns;
+    model.figures[PRODUCERS][VERIFY_ACKED] = 0;
+    cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_UNMET);
 }
 
 Test(kafka_verify, the_situation_has_the_last_phases_before_the_first_fault, .init = begin,

@@ -89,17 +89,6 @@ void cluster_add_member(struct cluster_group *group, uint64_t hash)
 
 /* ---- Names --------------------------------------------------------------------------------- */
 
-bool cluster_may_print(const char *key)
-{
-    const size_t first = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789");
-    size_t length = first;
-    while (isalnum((unsigned char)key[length]) || (key[length] && strchr("._-", key[length]))) {
-        length++;
-    }
-    return islower((unsigned char)*key) && first <= 20 && key[first] == '.' && !key[length] &&
-           length < 200;
-}
-
 bool cluster_is_voter(const struct cluster *c, long id)
 {
     bool found = false;
@@ -151,14 +140,29 @@ kafka_set cluster_zone(const struct cluster *c, const char *rack)
     return set;
 }
 
+uint32_t cluster_list_of(const char *name)
+{
+    return (uint32_t)(sim_hash_bytes(name, strlen(name)) % CLUSTER_LISTS);
+}
+
+struct cluster_topic *cluster_add_topic(struct cluster *c, const char *name)
+{
+    struct cluster_topic *topic = cluster_append(&c->topics, &c->topic_count, sizeof *topic);
+    uint32_t *list = &c->topic_lists[cluster_list_of(name)];
+    (void)snprintf(topic->name, sizeof topic->name, "%s", name);
+    topic->first = c->partition_count;
+    topic->earlier = *list;
+    *list = c->topic_count;
+    return topic;
+}
+
 struct cluster_topic *cluster_topic(const struct cluster *c, const char *name)
 {
-    for (uint32_t i = c->topic_count; i-- > 0;) { /* Lines of a topic mostly follow each other. */
-        if (strcmp(c->topics[i].name, name) == 0) {
-            return &c->topics[i];
-        }
+    uint32_t n = c->topic_lists[cluster_list_of(name)];
+    while (n && strcmp(c->topics[n - 1].name, name) != 0) {
+        n = c->topics[n - 1].earlier;
     }
-    return NULL;
+    return n ? &c->topics[n - 1] : NULL;
 }
 
 void cluster_write_replicas(FILE *text, const struct cluster *c, const struct cluster_partition *p,
@@ -280,24 +284,19 @@ static void take_voters(struct cluster *c, const char *voters)
     }
 }
 
-static void take_topic(struct cluster *c, const struct kafka_image *image,
-                       const struct kafka_topic_order *order)
+static struct cluster_topic *create_topic(struct cluster *c, const struct kafka_image *image,
+                                          const struct kafka_topic_order *order)
 {
     const struct sim_value *settings = cluster_controller(c)->settings;
-    struct cluster_topic *topic = cluster_append(&c->topics, &c->topic_count, sizeof *topic);
+    struct cluster_topic *topic = cluster_add_topic(c, order->topic.name);
     const uint32_t replicas = order->replication_factor
                                   ? order->replication_factor
                                   : (uint32_t)settings[KAFKA_CONTROLLER_REPLICATION].low;
     const char *given = order->assignment;
-    memcpy(topic->name, order->topic.name, sizeof topic->name);
-    topic->first = c->partition_count;
     topic->count = order->topic.partitions ? order->topic.partitions
                                            : (uint32_t)settings[KAFKA_CONTROLLER_PARTITIONS].low;
-    topic->min_isr = (uint32_t)kafka_topic_get(&order->topic, KAFKA_CONFIG_MIN_ISR,
-                                               settings[KAFKA_CONTROLLER_MIN_ISR].low);
-    topic->unclean = kafka_topic_get(&order->topic, KAFKA_CONFIG_UNCLEAN,
-                                     settings[KAFKA_CONTROLLER_UNCLEAN].low);
-    topic->own = order->topic.own;
+    topic->min_isr = (uint32_t)settings[KAFKA_CONTROLLER_MIN_ISR].low;
+    topic->unclean = settings[KAFKA_CONTROLLER_UNCLEAN].low;
     for (uint32_t i = 0; i < topic->count; i++) {
         struct kafka_assignment a;
         if (!given || !kafka_assignment_next(&given, &order->ids, &a)) {
@@ -305,6 +304,7 @@ static void take_topic(struct cluster *c, const struct kafka_image *image,
         }
         cluster_add_partition(c, i, &a);
     }
+    return topic;
 }
 
 static void take_groups(struct cluster *c)
@@ -346,8 +346,13 @@ bool cluster_from_scenario(struct cluster *c, const struct scenario *scenario)
     struct kafka_topic_reader reader = {.text = text_of(c, controller, "topics"),
                                         .ids = text_of(c, controller, "imported.broker.ids")};
     for (struct kafka_topic_order order; kafka_topic_next(&reader, &order);) {
-        if (!cluster_topic(c, order.topic.name)) {
-            take_topic(c, &image, &order);
+        struct cluster_topic *t = cluster_topic(c, order.topic.name);
+        c->is_altered |= order.alters && (!t || order.topic.partitions);
+        if (!t || order.alters) {
+            t = t ? t : create_topic(c, &image, &order);
+            t->min_isr = (uint32_t)kafka_topic_get(&order.topic, KAFKA_CONFIG_MIN_ISR, t->min_isr);
+            t->unclean = kafka_topic_get(&order.topic, KAFKA_CONFIG_UNCLEAN, t->unclean);
+            t->own |= order.topic.own;
         }
     }
     take_groups(c);
@@ -355,4 +360,39 @@ bool cluster_from_scenario(struct cluster *c, const struct scenario *scenario)
     return c->partition_count > 0
                ? cluster_read_states(c, text_of(c, controller, "imported.partition.states"))
                : cluster_fail(c, 0, "the cluster has no topics");
+}
+
+void cluster_find_gaps(const struct cluster *c, struct gaps *gaps)
+{
+    const struct sim_plan *plan = &c->scenario->plan;
+    const size_t mark = strlen(CLUSTER_UNREAD);
+    for (const char *at = c->scenario->source; at && *at; at += *at == '\n') {
+        const size_t length = strcspn(at, "\n");
+        if (length > mark && strncmp(at, CLUSTER_UNREAD, mark) == 0) {
+            gaps_add(gaps, GAP_NOT_UNDERSTOOD, "%.*s", (int)(length - mark - 1), at + mark);
+        } else if (strncmp(at, CLUSTER_NO_TOPIC, strlen(CLUSTER_NO_TOPIC)) == 0) {
+            gaps_add(gaps, GAP_NOTHING_TESTED,
+                     "your topics, because no input of the import has one");
+        }
+        at += length;
+    }
+    if (c->is_altered) {
+        gaps_add(gaps, GAP_NOT_UNDERSTOOD,
+                 "the partitions and replicas that --alter changes in the setting \"topics\"");
+    }
+    for (uint32_t g = c->broker_group + 1; g < plan->group_count; g++) {
+        if (sim_group_node(plan, g)->kind == &kafka_broker_kind) {
+            gaps_add(gaps, GAP_NOT_UNDERSTOOD,
+                     "the brokers \"%s\", because only the first cluster is judged",
+                     plan->groups[g].name);
+        }
+    }
+    bool serves = false;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        serves |= c->partitions[i].initial == CLUSTER_SERVES;
+    }
+    if (!serves) {
+        gaps_add(gaps, GAP_NOTHING_TESTED,
+                 "writes, because no partition accepts one even before a loss");
+    }
 }

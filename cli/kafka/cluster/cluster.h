@@ -12,9 +12,14 @@
 
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/metadata/elect.h"
+#include "scenarios/src/run/gaps.h"
 #include "scenarios/src/scenario.h"
+#include "scenarios/src/text/properties.h"
 
-#define CLUSTER_TYPO_MAX 2 /* An unknown key this many edits from a real one is a typo. */
+#define CLUSTER_LISTS 1024
+/* The import's assumptions that begin with one of these are gaps in the evidence of a result. */
+#define CLUSTER_UNREAD "Not understood: "
+#define CLUSTER_NO_TOPIC "No input has a topic"
 
 struct cluster_broker {
     int32_t id;
@@ -27,9 +32,11 @@ struct cluster_topic {
     uint32_t stated;    /* As described: its PartitionCount; 0: not given. */
     uint32_t first;     /* Its partitions in the cluster's list. */
     uint32_t count;
-    uint32_t min_isr; /* From a scenario, as the next two. */
-    bool unclean;     /* The setting; see cluster_obeys_unclean(). */
-    uint32_t own;     /* A bit for each enum kafka_topic_config that it does not inherit. */
+    uint32_t min_isr;    /* From a scenario, as the next two. */
+    bool unclean;        /* The setting; see cluster_obeys_unclean(). */
+    uint32_t own;        /* A bit for each enum kafka_topic_config that it does not inherit. */
+    uint32_t earlier;    /* In its list of `topic_lists`. */
+    uint32_t last_group; /* As described: its last row of `groups`, from 1. */
 };
 
 struct cluster_partition {
@@ -45,6 +52,7 @@ struct cluster_partition {
 struct cluster_group { /* A consumer group and one of its topics. */
     char name[KAFKA_TOPIC_NAME];
     uint32_t topic;
+    uint32_t earlier; /* The topic's previous row, from 1. */
     uint32_t member_count;
     uint64_t members[16]; /* As described: hashes of their ids. Further members are left out. */
 };
@@ -53,6 +61,7 @@ struct cluster_findings { /* Of what-if or plan. */
     cJSON *json;          /* If not NULL, the results are added to it instead of being printed. */
     bool loss;            /* Acknowledged records are lost. */
     bool outage; /* A partition stays without a leader or writes, or the controllers lose quorum. */
+    struct gaps gaps;
     bool unfinished;        /* A reassignment does not finish. */
     char assumptions[2000]; /* A line for each guess that the results of a step rest on. */
 };
@@ -64,6 +73,7 @@ struct cluster {
     uint32_t broker_count;
     struct cluster_topic *topics;
     uint32_t topic_count;
+    uint32_t topic_lists[CLUSTER_LISTS]; /* By cluster_list_of() the last topic, from 1; 0: none. */
     struct cluster_partition *partitions; /* By topic and number. */
     uint32_t partition_count;
     struct cluster_group *groups;
@@ -72,12 +82,13 @@ struct cluster {
     uint32_t voter_count;  /* All controllers, if any broker is one. */
     const char *voter_ids; /* From a scenario, between commas. */
     kafka_set down;
-    kafka_set crashed;               /* Down without a clean shutdown. */
-    kafka_set destroyed;             /* Down, and their disks are gone. */
-    bool elr;                        /* Eligible leader replicas (KIP-966) are in use. */
-    bool old_header;                 /* As described: no blank after the colon, as up to 2.3. */
-    bool zookeeper;                  /* From a scenario. */
-    bool hands_over;                 /* controlled.shutdown.enable */
+    kafka_set crashed;   /* Down without a clean shutdown. */
+    kafka_set destroyed; /* Down, and their disks are gone. */
+    bool elr;            /* Eligible leader replicas (KIP-966) are in use. */
+    bool old_header;     /* As described: no blank after the colon, as up to 2.3. */
+    bool is_altered;     /* The scenario's `topics` changes partitions or replicas with --alter. */
+    bool zookeeper;      /* From a scenario. */
+    bool hands_over;     /* controlled.shutdown.enable */
     enum kafka_version version;      /* From a scenario. */
     uint64_t rules;                  /* enum kafka_rule */
     const struct scenario *scenario; /* Borrowed; NULL while it is imported. */
@@ -91,6 +102,8 @@ struct cluster {
 
 /* The first Kafka cluster of a scenario, before any fault. */
 bool cluster_from_scenario(struct cluster *c, const struct scenario *scenario);
+/* Add what the tables lack of the scenario, and of the inputs of its import. */
+void cluster_find_gaps(const struct cluster *c, struct gaps *gaps);
 void cluster_release(struct cluster *c);
 /* Set `problem`, with the line unless that is 0, and return false. */
 bool cluster_fail(struct cluster *c, uint32_t line, const char *format, ...)
@@ -100,8 +113,8 @@ void *cluster_alloc(size_t count, size_t element_bytes);
 void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes);
 /* A stream into memory; `*text` is to be freed after fclose(). */
 FILE *cluster_text(char **text, size_t *size);
-/* Does a text look like a key? Anything else may be a piece of a password or a certificate. */
-bool cluster_may_print(const char *key);
+uint32_t cluster_list_of(const char *name); /* A hash below CLUSTER_LISTS. */
+struct cluster_topic *cluster_add_topic(struct cluster *c, const char *name);
 /* Add a healthy partition to the last topic. */
 void cluster_add_partition(struct cluster *c, uint32_t number, const struct kafka_assignment *a);
 /* Unless the group has it, or is full. */

@@ -299,11 +299,11 @@ static bool take_unknown_key(struct cluster *c, uint32_t line, const char *topic
     for (const char *const *known = kafka_topic_keys; *known; known++) {
         suggest_consider(&s, *known);
     }
-    if (s.nearest && s.distance <= CLUSTER_TYPO_MAX) {
+    if (s.nearest && s.distance <= PROPERTIES_TYPO_MAX) {
         return cluster_fail(c, line, "topic %.100s: unknown config \"%s\"; did you mean \"%s\"?",
                             topic, key, s.nearest);
     }
-    if (cluster_may_print(key) && !strstr(c->foreign, key)) {
+    if (properties_may_print(key) && !strstr(c->foreign, key)) {
         SIM_APPEND(c->foreign, "%s%s", *c->foreign ? ", " : "", key);
     }
     return true;
@@ -451,11 +451,7 @@ static struct cluster_topic *take_topic(struct cluster *c, uint32_t line, const 
         return NULL;
     }
     struct cluster_topic *topic = cluster_topic(c, name);
-    if (!topic) {
-        topic = cluster_append(&c->topics, &c->topic_count, sizeof *topic);
-        memcpy(topic->name, name, sizeof name);
-    }
-    return topic;
+    return topic ? topic : cluster_add_topic(c, name);
 }
 
 /* "[ops@host kafka]$", "ops@host:~$ exit", "bash-5.1#" or "PS C:\kafka>" */
@@ -613,15 +609,17 @@ enum column { GROUP, TOPIC, PARTITION, MEMBER, COLUMNS };
 
 static void add_member(struct cluster *c, const char *name, uint32_t topic, const char *id)
 {
-    uint32_t i = 0;
-    while (i < c->group_count &&
-           (c->groups[i].topic != topic || strcmp(c->groups[i].name, name) != 0)) {
-        i++;
+    uint32_t *last = &c->topics[topic].last_group, n = *last;
+    while (n && strcmp(c->groups[n - 1].name, name) != 0) {
+        n = c->groups[n - 1].earlier;
     }
     struct cluster_group *g =
-        i < c->group_count ? &c->groups[i] : cluster_append(&c->groups, &c->group_count, sizeof *g);
-    (void)snprintf(g->name, sizeof g->name, "%s", name);
-    g->topic = topic;
+        n ? &c->groups[n - 1] : cluster_append(&c->groups, &c->group_count, sizeof *g);
+    if (!n) {
+        *g = (struct cluster_group){.topic = topic, .earlier = *last};
+        (void)snprintf(g->name, sizeof g->name, "%s", name);
+        *last = c->group_count;
+    }
     cluster_add_member(g, sim_hash_bytes(id, strlen(id)));
 }
 

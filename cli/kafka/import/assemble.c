@@ -11,7 +11,6 @@
 #define MIN_ISR "min.insync.replicas"
 #define STAND_IN "example"
 #define ONE_CLUSTER "pass inputs that describe one cluster at one time"
-#define ADD_LISTING "add the output of `kafka-topics.sh --describe`"
 
 static bool complain(const struct cluster *c, const char *file, uint32_t line)
 {
@@ -83,9 +82,8 @@ static bool add_voters(struct survey *s, struct cluster *c, struct survey_place 
         if (!add_broker(s, c, id, at)) {
             return false;
         }
-        SURVEY_ASSUME(
-            s,
-            "Controllers that no input describes are assumed to be brokers, too; " ADD_LISTING ".");
+        SURVEY_ASSUME(s, "Controllers that no input describes are assumed to be brokers, "
+                         "too; " SURVEY_ADD_LISTING ".");
     }
     return true;
 }
@@ -112,7 +110,7 @@ static bool assume_brokers(struct survey *s, struct cluster *c)
 {
     const uint32_t needed = replicas_needed(s);
     if (c->broker_count == 0 && needed == 0 && !s->has_configuration) {
-        return errors_add("no input says which brokers there are; " ADD_LISTING
+        return errors_add("no input says which brokers there are; " SURVEY_ADD_LISTING
                           " or `kcat -L`, a compose file, or Strimzi's resources");
     }
     for (int32_t id = 1; c->broker_count < needed || c->broker_count == 0; id++) {
@@ -121,7 +119,9 @@ static bool assume_brokers(struct survey *s, struct cluster *c)
         }
     }
     SURVEY_ASSUME(
-        s, "No input lists the brokers, so the fewest that fit are assumed: %u; " ADD_LISTING ".",
+        s,
+        "No input lists the brokers, so the fewest that fit are assumed: %u; " SURVEY_ADD_LISTING
+        ".",
         c->broker_count);
     return true;
 }
@@ -241,10 +241,7 @@ static bool place_topic(const struct survey *s, struct cluster *c, const struct 
         image.brokers[i] =
             (struct kafka_broker_info){.rack = zone ? (uint32_t)__builtin_ctzll(zone) + 1 : 0};
     }
-    struct cluster_topic *topic =
-        cluster_append((void *)&c->topics, &c->topic_count, sizeof *topic);
-    (void)snprintf(topic->name, sizeof topic->name, "%s", t->name);
-    topic->first = c->partition_count;
+    struct cluster_topic *topic = cluster_add_topic(c, t->name);
     topic->count = partitions;
     for (uint32_t i = 0; i < partitions; i++) {
         const struct kafka_assignment a = kafka_place(&image, 0, topic->first + i, replicas);
@@ -280,7 +277,7 @@ static const char *config_of(const struct cluster_topic *topic, const char *key)
 static bool add_config(struct survey *s, struct cluster *c, struct cluster_topic *topic,
                        const struct survey_pair *pair)
 {
-    if (!cluster_may_print(pair->key) && strcmp(pair->key, "preallocate") != 0) {
+    if (!properties_may_print(pair->key) && strcmp(pair->key, "preallocate") != 0) {
         survey_note(&s->foreign, survey_print(s, "line %u of %s", pair->at.line, pair->at.file));
         return true;
     }
@@ -316,6 +313,7 @@ static bool take_topic(struct survey *s, struct cluster *c, const struct survey_
     if (!cluster_topic(c, t->name)) {
         if (!t->declared && s->listing.file) {
             SURVEY_ASSUME(s,
+                          CLUSTER_UNREAD
                           "%s has topics that %s lacks, and they are not judged; list all topics.",
                           t->at.file, s->listing.file);
             return true;
@@ -323,10 +321,11 @@ static bool take_topic(struct survey *s, struct cluster *c, const struct survey_
         if (!place_topic(s, c, t)) {
             return false;
         }
-        SURVEY_ASSUME(s,
-                      "No input says where the replicas of %s are, so they are spread evenly. Harm "
-                      "that is shown for some brokers can hit any others instead; " ADD_LISTING ".",
-                      s->listing.file ? "some topics" : "the topics");
+        SURVEY_ASSUME(
+            s,
+            "No input says where the replicas of %s are, so they are spread evenly. Harm "
+            "that is shown for some brokers can hit any others instead; " SURVEY_ADD_LISTING ".",
+            s->listing.file ? "some topics" : "the topics");
         if (!t->declared) {
             SURVEY_ASSUME(s,
                           "The topics of %s are assumed to have the default numbers of partitions "
@@ -338,7 +337,8 @@ static bool take_topic(struct survey *s, struct cluster *c, const struct survey_
     bool good = check_shape(c, topic, t);
     for (uint32_t i = 0; good && i < t->configs.count; i++) {
         const struct survey_pair *pair = &t->configs.items[i];
-        good = survey_pair(&t->configs, pair->key) != pair || add_config(s, c, topic, pair);
+        good = survey_pair(&t->configs, pair->key) != pair || !pair->value ||
+               add_config(s, c, topic, pair);
     }
     return good;
 }
@@ -352,8 +352,8 @@ static bool add_stand_in(struct survey *s, struct cluster *c)
         STAND_IN, wanted > 1 && brokers > 1 ? brokers * (brokers - 1) : brokers,
         wanted < most ? wanted : most};
     SURVEY_ASSUME(s,
-                  "No input has a topic, so the topic " STAND_IN " stands for one that is created "
-                  "with default.replication.factor=%u%s; " ADD_LISTING ".",
+                  CLUSTER_NO_TOPIC ", so the topic " STAND_IN " stands for one that is created "
+                                   "with default.replication.factor=%u%s; " SURVEY_ADD_LISTING ".",
                   wanted, wanted > most ? ", which needs more brokers than there are" : "");
     return place_topic(s, c, &topic);
 }
@@ -389,7 +389,8 @@ static bool take_topics(struct survey *s, struct cluster *c)
     const uint32_t described = s->rows ? 0 : c->topic_count;
     for (int declared = 1; declared >= 0; declared--) {
         for (uint32_t i = 0; i < s->topic_count; i++) {
-            if (s->topics[i].declared == declared && !take_topic(s, c, &s->topics[i])) {
+            if (s->topics[i].declared == declared && !s->topics[i].deleted &&
+                !take_topic(s, c, &s->topics[i])) {
                 return false;
             }
         }

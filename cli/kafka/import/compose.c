@@ -17,7 +17,8 @@ struct service {
     enum image image;
     uint32_t release;
     struct survey_pairs variables;
-    const char *command;       /* With the entrypoint before it. */
+    struct script command;
+    bool has_command;
     const cJSON *missing_file; /* An env_file that cannot be read. */
 };
 
@@ -81,81 +82,45 @@ static void read_environment(const struct compose *c, struct service *v)
     }
 }
 
-static const char *command_of(const struct compose *c, const cJSON *service)
+/* Add a command that is a list of words, or a text that Compose splits. */
+static void add_words(const struct compose *c, struct script *p, const cJSON *command,
+                      struct script_words *words)
 {
-    static const char *const keys[] = {"entrypoint", "command"};
-    char *text;
-    size_t size;
-    FILE *out = cluster_text(&text, &size);
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        for (const cJSON *item = first_of(service, keys[i]); item; item = next_of(item)) {
-            (void)fprintf(out, "%s ", expanded(c, item, ""));
-        }
+    const cJSON *item;
+    p->at = command ? yaml_tree_place(c->file, command) : p->at;
+    cJSON_ArrayForEach(item, command)
+    {
+        script_add_word(words, expanded(c, item, ""));
     }
-    (void)fclose(out);
-    return survey_own(c->survey, text);
+    script_split(p, expanded(c, command, ""), words);
 }
 
-/* ---- Topics that a command creates ---------------------------------------------------------- */
-
-static void take_option(struct survey_topic *topic, const char *option, char *value)
+/* A service with a profile starts only on request. A health check's test begins with CMD or
+ * CMD-SHELL, or is a script. */
+static bool read_commands(const struct compose *c, struct service *v)
 {
-    const int32_t number = survey_number(value);
-    if (strcmp(option, "--topic") == 0) {
-        topic->name = value;
-    } else if (strcmp(option, "--partitions") == 0 && number > 0) {
-        topic->partitions = (uint32_t)number;
-    } else if (strcmp(option, "--replication-factor") == 0 && number > 0) {
-        topic->replicas = (uint32_t)number;
-    } else if (strcmp(option, "--config") == 0 && strchr(value, '=')) {
-        const char *key = strsep(&value, "=");
-        survey_add_pair(&topic->configs, key, value, topic->at);
+    const bool is_certain = !yaml_tree_get(v->tree, "profiles");
+    struct script_words words = {0};
+    struct script hook = v->command;
+    add_words(c, &v->command, yaml_tree_get(v->tree, "entrypoint"), &words);
+    add_words(c, &v->command, yaml_tree_get(v->tree, "command"), &words);
+    v->has_command = words.count > 0;
+    script_run(&v->command, &words, is_certain);
+    hook.is_server = false;
+    for (const cJSON *item = first_of(v->tree, "post_start"); item; item = next_of(item)) {
+        words = (struct script_words){0};
+        add_words(c, &hook, yaml_tree_get(item, "command"), &words);
+        script_run(&hook, &words, is_certain);
     }
-}
-
-/* `call` is one call of kafka-topics.sh. */
-static void take_creation(struct survey *s, char *call, struct survey_place at)
-{
-    struct survey_topic topic = {.declared = true, .at = at};
-    const char *option = "";
-    bool computed = false;
-    for (char *word; (word = strsep(&call, " \t\n\\\"'"));) {
-        if (survey_starts(word, "--")) {
-            option = strsep(&word, "=");
-        }
-        if (word && *word) {
-            computed |= strpbrk(word, "$`{") && !survey_starts(option, "--bootstrap") &&
-                        !survey_starts(option, "--zookeeper");
-            take_option(&topic, option, word);
-            option = "";
-        }
+    const char *test = "";
+    for (const cJSON *item = first_of(v->tree, "healthcheck test"); item; item = next_of(item)) {
+        const char *word = expanded(c, item, "");
+        hook.at = yaml_tree_place(c->file, item);
+        test = survey_starts(word, "CMD") ? "" : survey_print(c->survey, "%.9999s %s", test, word);
     }
-    if (computed || !topic.name) {
-        SURVEY_ASSUME(
-            s,
-            "The topics that the script in %s:%u computes are left out; add the output of "
-            "`kafka-topics.sh --describe`.",
-            at.file, at.line);
-        free(topic.configs.items);
-    } else {
-        *survey_add_topic(s, topic.name, at) = topic;
-    }
-}
-
-static void take_creations(struct survey *s, const struct service *v)
-{
-    for (const char *at = v->command; (at = strstr(at, "kafka-topics"));) {
-        const char *end = at + 1;
-        while (*end && !strchr(";&|", *end) && !survey_starts(end, "kafka-topics") &&
-               (*end != '\n' || end[-1] == '\\' || survey_starts(end + strspn(end, "\n "), "--"))) {
-            end++;
-        }
-        char *call = survey_print(s, "%.*s", (int)(end - at), at);
-        if (strstr(call, "--create")) {
-            take_creation(s, call, v->at);
-        }
-        at = end;
-    }
+    hook.names_all = false;
+    script_read(&hook, test, is_certain);
+    return !v->command.failed && !hook.failed;
 }
 
 /* ---- Servers ------------------------------------------------------------------------------- */
@@ -170,37 +135,40 @@ static bool has_setting(const struct service *v, const char *name)
     return pair && strcmp(pair->value, "ignored") != 0; /* Confluent's idiom for a tool. */
 }
 
+static bool has_mode(const struct service *v)
+{
+    return has_setting(v, "PROCESS_ROLES") || has_setting(v, "ZOOKEEPER_CONNECT");
+}
+
 /* Kafka's images also run its tools and ZooKeeper, and applications have KAFKA_* variables, too. */
 static bool is_server(const struct service *v)
 {
-    const bool starts = strstr(v->command, "kafka-server-start") || strstr(v->command, "/run");
-    const bool has_mode = has_setting(v, "PROCESS_ROLES") || has_setting(v, "ZOOKEEPER_CONNECT");
-    if (!starts && (strstr(v->command, "kafka-topics") || strstr(v->command, "kafka-console"))) {
+    if (!v->command.starts && v->command.runs_tools) {
         return false;
     }
     if (v->image != IMAGE_UNKNOWN) {
-        return has_mode || starts || !*v->command;
+        return has_mode(v) || v->command.starts || !v->has_command;
     }
-    return has_mode && (has_setting(v, "NODE_ID") || has_setting(v, "BROKER_ID") ||
-                        has_setting(v, "LISTENERS") || has_setting(v, "ADVERTISED_LISTENERS") ||
-                        has_setting(v, "ADVERTISED_HOST_NAME"));
+    return has_mode(v) && (has_setting(v, "NODE_ID") || has_setting(v, "BROKER_ID") ||
+                           has_setting(v, "LISTENERS") || has_setting(v, "ADVERTISED_LISTENERS") ||
+                           has_setting(v, "ADVERTISED_HOST_NAME"));
 }
 
-/* Settings may also come from a mounted file or from the command, which the import does not read.
- */
-static void warn_of_other_settings(const struct compose *c, const struct service *v)
+/* A mounted file may have settings, or be a script that Bitnami's image runs at its start. */
+static void name_mounts(const struct compose *c, const struct service *v)
 {
-    bool found = strstr(v->command, ".properties") || strstr(v->command, "--override");
-    for (const cJSON *item = first_of(v->tree, "volumes"); item; item = next_of(item)) {
-        const char *mount = yaml_tree_text(item, cJSON_IsObject(item) ? "target" : "");
-        found |= strstr(mount, "server.properties") || strstr(mount, "/mnt/shared/config") ||
-                 strstr(mount, "/kafka/config");
-    }
-    if (found) {
-        SURVEY_ASSUME(c->survey,
-                      "A mounted file or a command in %s may change settings, and is not read; "
-                      "add a broker's log, which has all its settings.",
-                      c->file);
+    static const char *const keys[] = {"volumes", "configs", "secrets"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        for (const cJSON *item = first_of(v->tree, keys[i]); item; item = next_of(item)) {
+            const char *mount = yaml_tree_text(item, cJSON_IsObject(item) ? "target" : "");
+            const bool runs = strstr(mount, "/docker-entrypoint-initdb.d");
+            if (runs || strstr(mount, "server.properties") || strstr(mount, "/mnt/shared/config") ||
+                strstr(mount, "/kafka/config")) {
+                SURVEY_ASSUME(c->survey, CLUSTER_UNREAD "a mounted file in %s may change %s.",
+                              c->file,
+                              runs ? "topics; " SURVEY_ADD_LISTING : "settings; " SURVEY_ADD_LOG);
+            }
+        }
     }
 }
 
@@ -220,7 +188,7 @@ static bool take_server(const struct compose *c, const struct service *v)
                          "output of `docker compose config`");
     }
     survey_add_release(c->survey, v->release, v->at);
-    warn_of_other_settings(c, v);
+    name_mounts(c, v);
     return survey_number(replicas) == 0 ||
            variables_configure(c->survey, &v->variables, v->image,
                                (uint32_t)survey_number(replicas), v->at);
@@ -228,23 +196,28 @@ static bool take_server(const struct compose *c, const struct service *v)
 
 static bool read_service(const struct compose *c, const cJSON *tree, bool *found)
 {
-    struct service v = {
-        .tree = tree, .at = yaml_tree_place(c->file, tree), .command = command_of(c, tree)};
+    struct service v = {.tree = tree, .at = yaml_tree_place(c->file, tree)};
     const cJSON *extends = yaml_tree_get(tree, "extends");
     const char *base = yaml_tree_text(extends, cJSON_IsObject(extends) ? "service" : "");
-    bool good = true;
     v.image = variables_image(expanded(c, tree, "image"), &v.release);
     read_environment(c, &v);
-    if (extends && (is_server(&v) || has_setting(&v, "NODE_ID") || has_setting(&v, "BROKER_ID") ||
-                    strstr(base, "kafka") || strstr(base, "broker"))) {
+    v.command = (struct script){c->survey, v.at, 1, v.image != IMAGE_UNKNOWN, has_mode(&v)};
+    bool good = read_commands(c, &v);
+    if (good && extends &&
+        (is_server(&v) || has_setting(&v, "NODE_ID") || has_setting(&v, "BROKER_ID") ||
+         strstr(base, "kafka") || strstr(base, "broker"))) {
         good =
             errors_in(c->file, (uint32_t)extends->valueint,
                       "`extends` is not supported; import the output of `docker compose config`");
-    } else if (is_server(&v)) {
+    } else if (good && is_server(&v)) {
         good = take_server(c, &v);
         *found = true;
+    } else if (extends && (v.command.names_all || strstr(base, "topic"))) {
+        SURVEY_ASSUME(c->survey,
+                      CLUSTER_UNREAD
+                      "%s:%d extends a service that may create topics; " SURVEY_ADD_LISTING ".",
+                      c->file, extends->valueint);
     }
-    take_creations(c->survey, &v);
     free(v.variables.items);
     return good;
 }
@@ -261,7 +234,8 @@ bool compose_read(struct survey *s, const char *file, const cJSON *document, boo
     }
     if (yaml_tree_get(document, "include")) {
         SURVEY_ASSUME(s,
-                      "The files that %s includes are not read; if they have Kafka servers, import "
+                      CLUSTER_UNREAD
+                      "the files that %s includes may have Kafka servers or topics; import "
                       "the output of `docker compose config`.",
                       file);
     }

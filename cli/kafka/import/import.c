@@ -11,6 +11,7 @@
 
 #define PRODUCERS_MAX 10
 #define CONSUMERS_MAX 800
+#define GROUPS_MAX (SIM_TEXTS_MAX / 2 - PRODUCERS_MAX) /* Each takes two texts of the scenario. */
 #define OFFSETS_REPLICAS "offsets.topic.replication.factor"
 
 /* ---- Settings that are texts --------------------------------------------------------------- */
@@ -227,21 +228,25 @@ static uint32_t list_topics(const struct cluster *c, uint32_t first, bool *liste
     return all.member_count;
 }
 
-static void add_consumers(cJSON *root, const struct cluster *c)
+static void add_consumers(cJSON *root, const struct cluster *c, struct survey *s)
 {
     char name[SIM_NAME_MAX], topics[KAFKA_CLIENT_TOPICS * KAFKA_TOPIC_NAME + 1];
     bool *listed = cluster_alloc(c->group_count, sizeof *listed);
     for (uint32_t g = 0, groups = 0, consumers = 0; g < c->group_count; g++) {
         const uint32_t members = listed[g] ? 0 : list_topics(c, g, listed, topics);
         consumers += members;
-        if (consumers > CONSUMERS_MAX) {
-            printf("There are too many consumer groups: %s and those after it are left out.\n",
-                   c->groups[g].name);
+        if (consumers > CONSUMERS_MAX || (members > 0 && groups == GROUPS_MAX)) {
+            SURVEY_ASSUME(
+                s,
+                CLUSTER_UNREAD
+                "there are too many consumer groups, so %s and those after it are left out.",
+                c->groups[g].name);
             break;
         }
         if (!listed[g]) {
-            printf("The group %s is left out for %s, which has too many partitions.\n",
-                   c->groups[g].name, c->topics[c->groups[g].topic].name);
+            SURVEY_ASSUME(
+                s, CLUSTER_UNREAD "the group %s is left out for %s, which has too many partitions.",
+                c->groups[g].name, c->topics[c->groups[g].topic].name);
         }
         if (members > 0) {
             (void)snprintf(name, sizeof name, "group%u_consumer", ++groups);
@@ -297,12 +302,18 @@ static void assume_preferred_leaders(const struct cluster *c, struct survey *s)
     }
 }
 
-/* A line for each; NULL if there are none. */
+/* A line for each; NULL if there are none. A part that was not read does not matter if another
+ * input shows its result. */
 static const char *assumptions_of(struct survey *s)
 {
     const char *text = NULL;
     for (uint32_t i = 0; i < s->assumptions.count; i++) {
-        text = survey_print(s, "%s%s%s", i ? text : "", i ? "\n" : "", s->assumptions.items[i]);
+        const char *line = s->assumptions.items[i];
+        const bool is_settled = (s->listing.text && strstr(line, SURVEY_ADD_LISTING)) ||
+                                (s->has_log && strstr(line, SURVEY_ADD_LOG));
+        if (!is_settled || !survey_starts(line, CLUSTER_UNREAD)) {
+            text = survey_print(s, "%s%s%s", text ? text : "", text ? "\n" : "", line);
+        }
     }
     return text;
 }
@@ -318,14 +329,15 @@ char *cluster_import(const struct cluster *c, struct survey *s)
         root, "why", "Add faults and run it, or ask fallacy kafka what-if and fallacy kafka plan.");
     add_servers(root, c, s);
     add_producers(root, c);
-    add_consumers(root, c);
+    add_consumers(root, c, s);
     stop_brokers_that_are_down(root, c);
     assume_preferred_leaders(c, s);
     char *draft = cJSON_PrintUnformatted(root);
     char *text = NULL;
     const char *problem = "out of memory";
     struct scenario scenario = {0};
-    if (draft && scenario_parse(&scenario, "draft", draft, strlen(draft), NULL, 0) == SIM_OK) {
+    if (draft && scenario_parse(&scenario, "draft", draft, strlen(draft), s->sets.items,
+                                s->sets.count) == SIM_OK) {
         const struct scenario_words words = {.title = "An imported Kafka cluster",
                                              .why = scenario.why,
                                              .source = assumptions_of(s),

@@ -46,6 +46,7 @@ void survey_release(struct survey *s)
     free(s->rows);
     free(s->topics);
     free(s->resources);
+    free((void *)s->sets.items);
     free((void *)s->ignored.items);
     free((void *)s->foreign.items);
     free((void *)s->assumptions.items);
@@ -140,8 +141,19 @@ bool survey_refuse(const struct survey_pair *pair, const char *expected)
 struct survey_topic *survey_add_topic(struct survey *s, const char *name, struct survey_place at)
 {
     struct survey_topic *topic = cluster_append((void *)&s->topics, &s->topic_count, sizeof *topic);
-    *topic = (struct survey_topic){.name = name, .at = at};
+    uint32_t *list = &s->topic_lists[cluster_list_of(name)];
+    *topic = (struct survey_topic){.name = name, .at = at, .earlier = *list};
+    *list = s->topic_count;
     return topic;
+}
+
+struct survey_topic *survey_topic(const struct survey *s, const char *name)
+{
+    uint32_t n = s->topic_lists[cluster_list_of(name)];
+    while (n && !(s->topics[n - 1].declared && strcmp(s->topics[n - 1].name, name) == 0)) {
+        n = s->topics[n - 1].earlier;
+    }
+    return n && !s->topics[n - 1].deleted ? &s->topics[n - 1] : NULL;
 }
 
 bool survey_keep(struct survey_text *kept, const char *file, const char *text)
@@ -255,6 +267,7 @@ static bool read_documents(struct survey *s, const char *file, const char *text)
     const cJSON *documents = yaml_tree_read(s, file, text);
     const cJSON *document;
     bool good = documents != NULL, found = false;
+    s->unread_kind = NULL;
     cJSON_ArrayForEach(document, documents)
     {
         if (yaml_tree_get(document, "brokers") && yaml_tree_get(document, "topics")) {
@@ -270,6 +283,13 @@ static bool read_documents(struct survey *s, const char *file, const char *text)
         } else {
             good = good && compose_read(s, file, document, &found);
         }
+    }
+    if (good && !found && s->unread_kind) {
+        return errors_in(file, 0,
+                         "its %s is not read: of Kubernetes' resources the import reads only "
+                         "Strimzi's. Import a broker's log (`kubectl logs`), which has all its "
+                         "settings, and the output of `kafka-topics.sh --describe`",
+                         s->unread_kind);
     }
     return good &&
            (found ||
@@ -342,6 +362,7 @@ bool survey_read(struct survey *s, const char *file, char *text, enum survey_for
         return errors_in(
             file, 0,
             "the format is unknown; `fallacy help kafka import` lists the formats. A table of "
-            "racks needs --racks, and a Helm chart needs `helm template` first");
+            "racks needs --racks, and a Helm chart of Strimzi's resources needs `helm template` "
+            "first");
     }
 }

@@ -43,6 +43,7 @@ static bool close_dump(struct survey *s, struct dump *dump)
 {
     const struct survey_scope scope = {survey_id(&dump->pairs), SURVEY_STATIC, true};
     dump->open = false;
+    s->has_log = true;
     return (dump->pairs.count > 0 || errors_in(dump->at.file, dump->at.line,
                                                "expected a setting on each line after this one; is "
                                                "the log filtered, or in JSON?")) &&
@@ -189,7 +190,7 @@ static bool read_list(struct section *e, char *list)
         if (list) {
             *list++ = '\0';
         }
-        good = !cluster_may_print(key) || take_config(e, key, survey_trim(value), "");
+        good = !properties_may_print(key) || take_config(e, key, survey_trim(value), "");
     }
     return good;
 }

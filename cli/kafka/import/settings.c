@@ -44,20 +44,9 @@ static const struct sim_setting *modelled(const char *key)
     return NULL;
 }
 
-bool survey_lists(const char *const *keys, const char *key)
-{
-    for (; *keys; keys++) {
-        const size_t length = strcspn(*keys, "*");
-        if (strncmp(*keys, key, length) == 0 && ((*keys)[length] || !key[length])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool survey_is_key(const char *key)
 {
-    return survey_lists(kafka_server_keys, key) || modelled(key) != NULL;
+    return properties_lists(kafka_server_keys, key) || modelled(key) != NULL;
 }
 
 /* A key of a plug-in is listed. A typo in a key that decides the results is refused. */
@@ -70,7 +59,7 @@ static bool take_unknown(struct survey *s, const struct survey_pair *pair)
     for (const char *const *known = kafka_server_keys; *known; known++) {
         suggest_consider(&near, *known);
     }
-    const bool is_typo = near.nearest && near.distance > 0 && near.distance <= CLUSTER_TYPO_MAX;
+    const bool is_typo = near.nearest && near.distance > 0 && near.distance <= PROPERTIES_TYPO_MAX;
     const bool is_miscased = near.nearest && near.distance == 0 && survey_is_key(near.nearest);
     if ((is_typo || is_miscased) &&
         (modelled(near.nearest) || suggest_is_listed(structure_keys, near.nearest))) {
@@ -80,7 +69,7 @@ static bool take_unknown(struct survey *s, const struct survey_pair *pair)
                          pair->key, near.nearest);
     }
     /* A line without a value may be the rest of a password. */
-    if (!*pair->value || !cluster_may_print(pair->key)) {
+    if (!*pair->value || !properties_may_print(pair->key)) {
         survey_note(&s->foreign, survey_print(s, "line %u of %s", pair->at.line, pair->at.file));
     } else if (is_typo || is_miscased ||
                (near.nearest && near.distance > 0 && strstr(near.nearest, pair->key))) {
@@ -159,6 +148,9 @@ static const char *value_of(struct survey *s, const struct survey_pair *pair,
                             const struct sim_setting *setting)
 {
     const char *value = pair->value;
+    if (strcmp(pair->key, RACK) == 0 && strchr(value, '=')) { /* It is printed and written. */
+        return refused(pair, "a name; does this line run on into another setting?");
+    }
     if (!setting) {
         return strcmp(pair->key, ROLES) == 0    ? roles_of(s, pair)
                : strcmp(pair->key, VOTERS) == 0 ? voters_of(s, pair)

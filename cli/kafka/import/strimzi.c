@@ -33,21 +33,43 @@ static const char *name_of(const struct survey_resource *resource)
     return yaml_tree_text(resource->tree, "metadata name");
 }
 
+static bool has_kafka_image(const cJSON *tree)
+{
+    uint32_t release;
+    bool found = variables_image(yaml_tree_text(tree, "image"), &release) != IMAGE_UNKNOWN;
+    for (const cJSON *child = tree->child; child && !found; child = child->next) {
+        found = has_kafka_image(child);
+    }
+    return found;
+}
+
 void strimzi_collect(struct survey *s, const char *file, const cJSON *document, bool *found)
 {
     const cJSON *items = yaml_tree_get(document, "items"); /* As kubectl prints several. */
+    const char *kind = yaml_tree_text(document, "kind");
+    const bool is_ours = is_kind(document, "Kafka") || is_kind(document, "KafkaNodePool") ||
+                         is_kind(document, "KafkaTopic");
     const cJSON *item;
     cJSON_ArrayForEach(item, items)
     {
         strimzi_collect(s, file, item, found);
     }
-    if (survey_starts(yaml_tree_text(document, "apiVersion"), "kafka.strimzi.io/") &&
-        (is_kind(document, "Kafka") || is_kind(document, "KafkaNodePool") ||
-         is_kind(document, "KafkaTopic"))) {
+    if (survey_starts(yaml_tree_text(document, "apiVersion"), "kafka.strimzi.io/") && is_ours) {
         struct survey_resource *resource =
             cluster_append((void *)&s->resources, &s->resource_count, sizeof *resource);
         *resource = (struct survey_resource){file, document};
         *found = true;
+    } else if (is_ours || (!items &&
+                           (is_kind(document, "Job") || is_kind(document, "StatefulSet") ||
+                            is_kind(document, "Deployment") || is_kind(document, "Pod")) &&
+                           has_kafka_image(document))) {
+        s->unread_kind = kind;
+        SURVEY_ASSUME(s,
+                      CLUSTER_UNREAD
+                      "the %s in %s:%d may run Kafka or create topics; " SURVEY_ADD_LISTING ".",
+                      kind, file, document->valueint);
+    } else if (is_kind(document, "StatefulSet") && !s->unread_kind) {
+        s->unread_kind = kind;
     }
 }
 

@@ -2,6 +2,7 @@
  *
  *     inputs.c     detects the format of a file, and calls its reader
  *     yaml_tree.c  reads YAML and JSON for compose.c, strimzi.c and kcat.c
+ *     script.c     reads the shell scripts that create topics and change configs
  *     variables.c  turns the KAFKA_* variables of an image into settings
  *     printed.c    reads the settings that kafka-configs.sh and a starting broker print
  *     settings.c   keeps the settings of each server, and chooses one value for the model
@@ -18,6 +19,8 @@
 
 #define SURVEY_ALL (-1) /* In place of a server's id: every server. */
 #define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)
+#define SURVEY_ADD_LISTING "add the output of `kafka-topics.sh --describe`"
+#define SURVEY_ADD_LOG "add a broker's log, which has all its settings"
 #define VARIABLE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 
 /* If the lines of a file suggest several formats, the first of these is taken. */
@@ -52,7 +55,13 @@ struct survey_pairs { /* The last value of a key counts. Start with all zero; fr
 };
 
 /* A later one overrides an earlier one. */
-enum survey_rank { SURVEY_OF_IMAGE, SURVEY_STATIC, SURVEY_DYNAMIC_DEFAULT, SURVEY_DYNAMIC };
+enum survey_rank {
+    SURVEY_OF_IMAGE,
+    SURVEY_STATIC,
+    SURVEY_DYNAMIC_DEFAULT,
+    SURVEY_DYNAMIC,
+    SURVEY_GIVEN
+};
 
 struct survey_scope {
     int32_t server; /* Its id, or SURVEY_ALL. */
@@ -79,8 +88,10 @@ struct survey_topic {
     uint32_t partitions; /* 0: not given, like the next. */
     uint32_t replicas;
     bool declared; /* The input creates it; else it only has its configs. */
-    struct survey_pairs configs;
+    bool deleted;
+    struct survey_pairs configs; /* A value of NULL deletes the earlier ones. */
     struct survey_place at;
+    uint32_t earlier; /* In its list of `topic_lists`. */
 };
 
 struct survey_text {
@@ -108,6 +119,7 @@ struct survey { /* Start with all zero but `read_file`. */
     uint32_t setting_count;
     struct survey_topic *topics;
     uint32_t topic_count;
+    uint32_t topic_lists[CLUSTER_LISTS]; /* As in struct cluster. */
     struct survey_resource *resources;
     uint32_t resource_count;
     struct survey_text racks, groups;
@@ -116,8 +128,11 @@ struct survey { /* Start with all zero but `read_file`. */
     uint32_t row_count;
     int32_t live_ids[KAFKA_BROKERS_MAX]; /* The brokers that kcat lists. */
     uint32_t live_count;
-    bool has_configuration; /* Of some server. */
-    uint32_t release;       /* The lowest that an input names, as 100 * major + minor; 0: none. */
+    bool has_configuration;  /* Of some server. */
+    bool has_log;            /* With all settings of a broker. */
+    const char *unread_kind; /* Of the last Kubernetes resource that may run Kafka. */
+    struct survey_list sets; /* The values of --set that have a path in the scenario. */
+    uint32_t release;        /* The lowest that an input names, as 100 * major + minor; 0: none. */
     struct survey_place release_at;
 
     struct survey_list ignored;     /* Kafka's keys that the model lacks. */
@@ -159,14 +174,13 @@ void survey_note(struct survey_list *list, const char *item);
 /* Report a value as not `expected`, or name the variable or template that it still has. */
 bool survey_refuse(const struct survey_pair *pair, const char *expected);
 struct survey_topic *survey_add_topic(struct survey *s, const char *name, struct survey_place at);
+struct survey_topic *survey_topic(const struct survey *s, const char *name); /* Or NULL. */
 /* Keep `text` as the only one of its kind. */
 bool survey_keep(struct survey_text *kept, const char *file, const char *text);
 void survey_add_release(struct survey *s, uint32_t release, struct survey_place at);
 
 /* ---- settings.c ---------------------------------------------------------------------------- */
 
-/* Is the key in a list of the form of those in keys.h? */
-bool survey_lists(const char *const *keys, const char *key);
 /* Is this a key of Kafka's servers, or of the model's? */
 bool survey_is_key(const char *key);
 /* Check a setting, and keep it, or list it as ignored. Borrows its texts. */
@@ -204,6 +218,33 @@ bool kcat_read_text(struct survey *s, const char *file, char *text);
 bool kcat_read_json(struct survey *s, const char *file, const cJSON *document);
 bool printed_read_dump(struct survey *s, const char *file, char *text);
 bool printed_read_configs(struct survey *s, const char *file, char *text);
+
+/* ---- script.c ------------------------------------------------------------------------------ */
+
+struct script_words { /* Start with all zero. */
+    char **of;
+    uint32_t count;
+};
+
+struct script {
+    struct survey *survey;
+    struct survey_place at;
+    uint32_t line;  /* Within the script; start with 1. */
+    bool names_all; /* Name each unknown command, and not only those that mention a change. */
+    bool is_server;
+    uint32_t nesting;
+    /* What was found. */
+    bool starts, runs_tools; /* A Kafka server; Kafka's tools. */
+    bool is_broken;
+    bool failed; /* An error was reported. */
+};
+
+void script_add_word(struct script_words *words, char *word);
+/* Add the words of a compose file's command, which gets no shell unless it names one. */
+void script_split(struct script *p, const char *text, struct script_words *words);
+/* Take one command, and free its words; take a script. Unless `is_certain`, it may not run. */
+void script_run(struct script *p, struct script_words *words, bool is_certain);
+void script_read(struct script *p, const char *text, bool is_certain);
 
 /* ---- variables.c --------------------------------------------------------------------------- */
 

@@ -13,7 +13,7 @@
 #define BITNAMI_PREFIX "KAFKA_CFG_"
 #define GENERATED_ID 1001 /* The first above reserved.broker.max.id. */
 #define NESTING_MAX 8
-#define VALUE_MAX 8192 /* A longer result of an expansion is cut; no setting of the model is. */
+#define VALUE_MAX 65536 /* In a longer text the remaining variables stay as they are. */
 
 enum image variables_image(const char *name, uint32_t *release)
 {
@@ -61,7 +61,7 @@ static const char *closing_brace(const char *text, const char *end)
 static void expand(FILE *out, const char *text, const char *end, const struct survey_pairs *known,
                    uint32_t nesting)
 {
-    while (text < end && ftell(out) < VALUE_MAX) {
+    while (text < end) {
         const bool braced = *text == '$' && text[1] == '{';
         const char *start = text + 1 + braced;
         const size_t length = *text == '$' ? strspn(start, VARIABLE_LETTERS) : 0;
@@ -80,7 +80,7 @@ static void expand(FILE *out, const char *text, const char *end, const struct su
         const bool is_set = value && (*value || sign == start + length);
         if (sign < last && *sign == (is_set ? '+' : '-')) {
             expand(out, sign + 1, last, known, nesting + 1);
-        } else if (is_set) {
+        } else if (is_set && (size_t)ftell(out) + strlen(value) < VALUE_MAX) {
             (void)fputs(value, out);
         } else if (sign >= last || *sign != '+') {
             (void)fprintf(out, "${%s}", name);
@@ -265,7 +265,7 @@ static void convert(struct survey *s, const struct survey_pairs *variables, bool
         } else if (bitnami != has_cfg) {
             note_unread(s, v->key, key,
                         survey_print(s, "%s%s", has_cfg ? PREFIX : BITNAMI_PREFIX, name));
-        } else if (!survey_is_key(key) && !cluster_may_print(key)) {
+        } else if (!survey_is_key(key) && !properties_may_print(key)) {
             survey_note(&s->foreign, v->key);
         } else if (*v->value || (!bitnami && survey_is_key(key))) {
             survey_add_pair(settings, key, v->value, v->at);
@@ -381,8 +381,12 @@ bool variables_read(struct survey *s, const char *file, char *text)
 {
     struct survey_pairs variables = {0};
     const enum image image = find_image(s, file, text);
+    struct script script = {s, {file, 1}, 1};
+    if (strstr(text, "kafka-topics") || strstr(text, "kafka-configs")) {
+        script_read(&script, text, true);
+    }
     variables_collect(s, file, text, &variables);
-    bool good = true;
+    bool good = !script.failed;
     for (uint32_t i = 0; good && i < variables.count; i++) {
         const struct survey_pair *v = &variables.items[i];
         if (survey_starts(v->key, PREFIX) &&

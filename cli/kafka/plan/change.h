@@ -31,6 +31,7 @@ struct change {
     bool hands_over;
     bool restarts_controllers;
     bool rolls_twice;
+    const char *no_effect;  /* Why the change, or a part of it, is not tested; or NULL. */
     char notes[1000];       /* Lines for the report. */
     char assumptions[1000]; /* Lines: what the rehearsal takes for harmless. */
 };

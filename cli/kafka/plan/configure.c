@@ -97,10 +97,10 @@ static bool read_value(struct change_reader *r, const struct sim_setting *row, c
 static bool check_key(struct change_reader *r, const char *key, bool of_topic)
 {
     const char *const *keys = of_topic ? kafka_topic_keys : kafka_server_keys;
-    if (survey_lists(keys, key) || (!of_topic && survey_lists(features, key))) {
+    if (properties_lists(keys, key) || (!of_topic && properties_lists(features, key))) {
         return true;
     }
-    if (!of_topic && survey_lists(kafka_topic_keys, key)) {
+    if (!of_topic && properties_lists(kafka_topic_keys, key)) {
         return cluster_fail(r->cluster, r->line, "%s is a config of topics; add `topic NAME`", key);
     }
     struct suggestion suggestion = {.word = key};
@@ -108,8 +108,8 @@ static bool check_key(struct change_reader *r, const char *key, bool of_topic)
         suggest_consider(&suggestion, *keys);
     }
     return cluster_fail(r->cluster, r->line, "%s is not a setting of Kafka's %s%s",
-                        cluster_may_print(key) ? key : "the key", of_topic ? "topics" : "brokers",
-                        suggest_text(&suggestion, "").text);
+                        properties_may_print(key) ? key : "the key",
+                        of_topic ? "topics" : "brokers", suggest_text(&suggestion, "").text);
 }
 
 /* Set min.insync.replicas or unclean.leader.election.enable of one topic, or with NULL of all that
@@ -128,6 +128,9 @@ static void set_durability(const struct change_reader *r, const struct cluster_t
         t->own |= (uint32_t)(only != NULL) << config;
         t->min_isr = config == KAFKA_CONFIG_MIN_ISR ? (uint32_t)value : t->min_isr;
         t->unclean = config == KAFKA_CONFIG_UNCLEAN ? value : t->unclean;
+    }
+    if (kept == r->state.topic_count) {
+        change->no_effect = "every topic keeps its own value";
     }
     if (kept > 0) {
         NOTE(change, "%u of %u topics keep their own value; `set ... topic NAME` changes that\n",
@@ -155,12 +158,13 @@ static bool set_pair(struct change_reader *r, const struct cluster_topic *topic,
         return cluster_fail(r->cluster, r->line, "%s needs Kafka 4.0; `upgrade` first", key);
     }
     const bool is_static =
-        !topic && !survey_lists(features, key) &&
-        (kafka_release(r->state.version) < DYNAMIC_SINCE || !survey_lists(dynamic_keys, key));
+        !topic && !properties_lists(features, key) &&
+        (kafka_release(r->state.version) < DYNAMIC_SINCE || !properties_lists(dynamic_keys, key));
     NOTE(change, "%.100s%s%.30s %s%s\n", key, row ? "=" : "", row ? text : "",
          is_static ? "is static, so the brokers are restarted one by one" : "needs no restart",
          row ? "" : "; its value is not simulated");
     if (!row) {
+        change->no_effect = "a new value is not simulated";
         ASSUME(change, "The new value of %.100s is assumed to do no harm.\n", key);
     } else if (survey_starts(key, "log.retention.")) {
         ASSUME(change, "The records that %.100s may delete are assumed to be unneeded.\n", key);
@@ -239,7 +243,7 @@ static void change_defaults(const struct change_reader *r, struct change *change
         const struct sim_setting *row = &kafka_server_settings[i];
         const int64_t old = kafka_default(r->state.version, row);
         const int64_t now = kafka_default(change->version, row);
-        if (old == now || values[i].low != old || survey_lists(features, row->name) ||
+        if (old == now || values[i].low != old || properties_lists(features, row->name) ||
             was_set(r->runbook, row->name)) {
             continue;
         }
@@ -300,6 +304,7 @@ bool change_read_upgrade(struct change_reader *r, char *words, struct runbook_st
                             "migrate it to KRaft, and import it again");
     }
     if (release == running) {
+        change->no_effect = "the cluster already runs this release";
         NOTE(change, "the cluster already runs this release, so the step only restarts it\n");
     }
     r->release = release;
@@ -312,7 +317,9 @@ bool change_read_upgrade(struct change_reader *r, char *words, struct runbook_st
                    : "each controller and then each broker",
          kafka_versions[plane.version]);
     roll_all(r, step);
+    const char *no_effect = change->no_effect; /* A default that no topic inherits is no gap. */
     change_defaults(r, change);
+    change->no_effect = no_effect;
     note_new_rules(r, change);
     return true;
 }

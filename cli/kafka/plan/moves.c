@@ -218,6 +218,7 @@ bool change_read_drain(struct change_reader *r, char *words, struct runbook_step
     }
     r->drained |= named.brokers;
     const bool good = plan_drain(r, named.brokers, change) && check_room(r, change);
+    change->no_effect = change->move_count ? NULL : "these brokers have no replicas";
     (void)snprintf(change->notes, sizeof change->notes, "%s%s",
                    change->move_count ? "" : "changes nothing: these brokers have no replicas\n",
                    named.brokers & r->state.voters
@@ -267,6 +268,7 @@ bool change_read_reassign(struct change_reader *r, char *words, struct runbook_s
                    memcmp(old.replicas, m->target.replicas, old.count * sizeof *old.replicas) != 0;
     }
     if (good && !changes) {
+        step->change->no_effect = "the file has the current assignment";
         (void)snprintf(step->change->notes, sizeof step->change->notes,
                        "changes nothing: the file has the current assignment; is it the one for a "
                        "rollback?\n");

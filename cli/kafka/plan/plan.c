@@ -91,14 +91,22 @@ static void print_row(const struct cluster *c, const struct runbook_step *step,
            result->outage_lasts ? " and still ongoing" : "");
 }
 
+/* Why a step without a change does nothing; NULL if it does something. */
+static const char *idle_because(const struct cluster *c, const struct runbook_step *step,
+                                kafka_set concerned)
+{
+    return concerned || !step->brokers ? NULL
+           : step->brokers & c->destroyed
+               ? "these brokers are destroyed; `replace` starts them empty"
+           : step->brokers & c->down ? "these brokers are down"
+                                     : "these brokers are up";
+}
+
 static void print_skipped(const struct cluster *c, const struct runbook_step *step,
                           kafka_set concerned)
 {
-    if (!concerned && step->brokers) {
-        printf("    changes nothing: these brokers are %s\n",
-               step->brokers & c->destroyed ? "destroyed; `replace` starts them empty"
-               : step->brokers & c->down    ? "down"
-                                            : "up");
+    if (idle_because(c, step, concerned)) {
+        printf("    changes nothing: %s\n", idle_because(c, step, concerned));
     } else if (step->action == CLUSTER_ROLL && concerned != step->brokers) {
         printf("    skips brokers that are down, and does not start them:");
         cluster_print_brokers(c, step->brokers & ~concerned);
@@ -142,6 +150,35 @@ static void find_cost(struct report *r, const struct change *change, const struc
 static bool moves(const struct runbook_step *step)
 {
     return step->change && step->change->move_count > 0;
+}
+
+void runbook_find_gaps(const struct runbook *runbook, const struct cluster *c,
+                       const struct runbook_load *load, struct gaps *gaps)
+{
+    struct cluster state = cluster_fork(c);
+    for (const struct runbook_step *step = runbook->steps; step < runbook->steps + runbook->count;
+         step++) {
+        struct cluster before = cluster_fork(&state);
+        struct change_cost cost = {.finishes = true};
+        const kafka_set concerned = cluster_concerned(&state, step->action, step->brokers);
+        (void)runbook_apply(&state, step);
+        if (moves(step)) {
+            change_cost_init(&cost, step->change, &before, &state, load);
+        }
+        const char *reason =
+            step->change && step->change->no_effect ? step->change->no_effect
+            : !cost.finishes                        ? "its move does not finish"
+            : step->action == CLUSTER_ROLL && concerned && concerned != step->brokers
+                ? "it skips brokers that are down"
+                : idle_because(&before, step, concerned);
+        if (reason) {
+            gaps_add(gaps, GAP_NO_EFFECT, "step %d, `%s`, because %s",
+                     (int)(step - runbook->steps) + 1, step->text, reason);
+        }
+        change_cost_release(&cost);
+        free(before.partitions);
+    }
+    free(state.partitions);
 }
 
 /* Predict a step. Marks in `gone` the partitions that lose records although the run counted none,
@@ -293,6 +330,11 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
             "\nThe election rules alone do not predict this harm, so no other order is tried.\n");
         return true;
     }
+    if (given == 0 && findings->gaps.count > 0 && !report.lost) {
+        printf("\nThe rehearsal found no harm, but it is no all-clear: see above what was not "
+               "tested.\n");
+        return true;
+    }
     if (given == 0) {
         printf("\nApart from brief failovers, no step leaves a partition worse than it is now%s.\n",
                report.lost ? ", but records are lost" : "");
@@ -302,7 +344,8 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
     const bool exhaustive = runbook_reorder(&reordered, c);
     const uint64_t least = runbook_harm(&reordered, c);
     if (least == 0) {
-        printf("\nThis order avoids the harm:\n");
+        printf("\nThis order avoids the harm%s:\n",
+               findings->gaps.count ? ", apart from what was not tested" : "");
         return print_table(&reordered, c, &rehearsal);
     }
     printf(exhaustive

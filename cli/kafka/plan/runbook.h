@@ -82,6 +82,9 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
 
 /* ---- plan.c -------------------------------------------------------------------------------- */
 
+/* Add a gap for each step that would not take its full effect. */
+void runbook_find_gaps(const struct runbook *runbook, const struct cluster *c,
+                       const struct runbook_load *load, struct gaps *gaps);
 /* Print the results, and a better order if there is one. `all`: name every partition. The
  * findings are about the given order. */
 bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct runbook_load *load,

@@ -31,6 +31,9 @@ static void take_exit(struct listener *l, uint64_t time_ns, uint32_t node)
     progress_end();
     if (l->created && time_ns < l->v->plan->duration_ns && verify_role(own) <= VERIFY_BROKER) {
         errors_note("in Kafka, %s ends by itself at %s: %s", own->name, at, l->complaints[node]);
+        gaps_add(l->v->gaps, GAP_WORKER_DIED,
+                 "the rest of seed %" PRIu64 " with %s, because in Kafka it ends by itself",
+                 l->v->seed, own->name);
         verify_tally_down(l->tally, time_ns, node);
     } else if (!l->failed) {
         errors_add("in Kafka, %s ends at %s: %s", own->name, at, l->complaints[node]);

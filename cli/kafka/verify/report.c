@@ -4,6 +4,7 @@
 
 #include "cli/common/command.h"
 #include "cli/kafka/verify/verify.h"
+#include "nodes/kafka/config/review.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
 
@@ -19,6 +20,7 @@ struct comparison {
     const struct verify_runs *model, *real;
     cJSON *rows; /* NULL: print the table. */
     uint32_t compared, differing;
+    struct gaps gaps;
     bool within_spread; /* Of the model's seeds, for some figure that differs. */
 };
 
@@ -29,8 +31,9 @@ bool verify_agrees(bool is_time, uint64_t model, const uint64_t *real, size_t co
         return model + (low / 5 > SIM_S ? low / 5 : SIM_S) >= low &&
                model <= high + (high / 5 > SIM_S ? high / 5 : SIM_S);
     }
-    /* Within a factor of 2 of the middle half. */
-    return model >= real[count / 4] / 2 && model <= 2 * real[count - 1 - count / 4];
+    /* Within a factor of 2 of the middle half, where none is never half of some. */
+    return model >= real[count / 4] / 2 && (model > 0 || real[count / 4] == 0) &&
+           model <= 2 * real[count - 1 - count / 4];
 }
 
 static int ascending(const void *a, const void *b)
@@ -101,6 +104,13 @@ static void print_verdict(struct comparison *c, bool agrees)
     }
 }
 
+/* Loss must be usual on both sides or on neither, and the model must show any that Kafka has. */
+static bool agree_on_loss(const struct sample *model, const struct sample *real)
+{
+    return (model->sorted[model->count / 2] > 0) == (real->sorted[real->count / 2] > 0) &&
+           (model->sorted[model->count - 1] > 0 || real->sorted[real->count - 1] == 0);
+}
+
 /* A failover is undefined for a leader that still runs, so the model alone may lack one. */
 static void compare_figure(struct comparison *c, uint32_t group, uint32_t figure)
 {
@@ -108,8 +118,10 @@ static void compare_figure(struct comparison *c, uint32_t group, uint32_t figure
     struct sample model = sample_of(c->model, group, figure),
                   real = sample_of(c->real, group, figure);
     if (real.count > 0 && (model.count > 0 || info->role != VERIFY_BROKER)) {
-        const bool agrees =
-            model.count > 0 && verify_agrees(info->is_time, model.median, real.sorted, real.count);
+        const bool agrees = model.count > 0 &&
+                            verify_agrees(info->is_time, model.median, real.sorted, real.count) &&
+                            ((figure != VERIFY_ACKED_LOST && figure != VERIFY_SENT_LOST) ||
+                             agree_on_loss(&model, &real));
         char name[2 * SIM_NAME_MAX];
         (void)snprintf(name, sizeof name, "%s.%s", c->v->plan->groups[group].name, info->name);
         c->within_spread |= !agrees && model.count > 0 && real.median >= model.sorted[0] &&
@@ -185,12 +197,56 @@ static void compare_errors(struct comparison *c)
     }
 }
 
+static bool ever_has(const struct verify_runs *runs, uint32_t group, uint32_t figure,
+                     uint64_t least)
+{
+    bool found = false;
+    for (size_t i = 0; i < runs->count; i++) {
+        const uint64_t value = runs->runs[i].figures[group][figure];
+        found |= value != SIM_UNMEASURED && value >= least;
+    }
+    return found;
+}
+
+/* Two sides on which nothing happened agree in every row. */
+static void find_gaps(struct comparison *c)
+{
+    const struct sim_plan *plan = c->v->plan;
+    bool has_producers = false;
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const enum verify_role role = verify_role(sim_group_node(plan, g));
+        const uint32_t work = role == VERIFY_PRODUCER ? VERIFY_ACKED : VERIFY_PROCESSED;
+        const bool expects_none = kafka_value(sim_group_node(plan, g), "acks") == 0;
+        has_producers |= role == VERIFY_PRODUCER;
+        if (role >= VERIFY_PRODUCER && !expects_none && !ever_has(c->real, g, work, 1)) {
+            gaps_add(&c->gaps, GAP_NOTHING_TESTED,
+                     "the clients \"%s\", because on Kafka they %s no record", plan->groups[g].name,
+                     role == VERIFY_PRODUCER ? "wrote" : "read");
+        }
+        for (uint32_t i = VERIFY_ACK_GAP; i < VERIFY_FIGURES; i++) {
+            if (ever_has(c->model, g, i, 1) && !ever_has(c->real, g, i, 0)) {
+                gaps_add(&c->gaps, GAP_NOTHING_TESTED, "%s.%s, because only the model measured it",
+                         plan->groups[g].name, verify_figures[i].name);
+            }
+        }
+    }
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        if (plan->faults[i].at_ns >= plan->duration_ns) {
+            gaps_add(&c->gaps, GAP_NO_EFFECT, "faults[%u], because the run ends before it", i);
+        }
+    }
+    if (!has_producers) {
+        gaps_add(&c->gaps, GAP_NOTHING_TESTED, "writes, because the scenario has no producer");
+    }
+}
+
 static void print_head(const struct comparison *c, const struct scenario *scenario)
 {
     char model[64], real[160];
     printf("%s%s%s\n%s, on Kafka %s%s%s\n", COLOUR_BOLD, scenario->title, COLOUR_OFF,
            scenario->file, c->v->version, c->v->librdkafka[0] ? " with librdkafka " : "",
            c->v->librdkafka);
+    gaps_print(&c->gaps, stdout);
     if (scenario->without_effect) {
         printf("Neither gets the settings that the model lacks: %s\n", scenario->without_effect);
     }
@@ -213,6 +269,11 @@ static void print_situation(const struct verify_runs *real)
 
 static void print_conclusion(const struct comparison *c)
 {
+    if (c->differing == 0 && c->gaps.count > 0) {
+        printf("\n%sNo row differs, but that is no agreement: see above what was not tested.%s\n",
+               COLOUR_RED, COLOUR_OFF);
+        return;
+    }
     if (c->differing == 0) {
         printf("\n%sThe model agrees with Kafka in all %u rows.%s\n", COLOUR_BOLD, c->compared,
                COLOUR_OFF);
@@ -231,8 +292,10 @@ int verify_report(const struct verify *v, const struct scenario *scenario,
                   const struct verify_runs *model, const struct verify_runs *real, bool json)
 {
     cJSON *object = json ? cJSON_CreateObject() : NULL;
-    struct comparison c = {v, model, real};
+    struct comparison c = {v, model, real, .gaps = v->gaps ? *v->gaps : (struct gaps){0}};
+    find_gaps(&c);
     if (json) {
+        gaps_json(&c.gaps, object);
         result_json_text(object, "scenario", scenario->file);
         result_json_text(object, "kafka", v->version);
         result_json_text(object, "librdkafka", v->librdkafka);
@@ -258,11 +321,11 @@ int verify_report(const struct verify *v, const struct scenario *scenario,
     }
     c.rows = json ? cJSON_AddArrayToObject(object, "producer_errors") : NULL;
     compare_errors(&c);
+    const bool agrees = c.differing == 0 && c.gaps.count == 0;
     if (!json) {
         print_conclusion(&c);
-    } else if (!cJSON_AddBoolToObject(object, "agrees", c.differing == 0) ||
-               !result_json_print(object)) {
+    } else if (!cJSON_AddBoolToObject(object, "agrees", agrees) || !result_json_print(object)) {
         return EXIT_FAULT;
     }
-    return c.differing == 0 ? EXIT_MET : EXIT_UNMET;
+    return agrees ? EXIT_MET : EXIT_UNMET;
 }

@@ -74,6 +74,7 @@ struct verify {
     uint32_t topic_count;
     struct kafka_partition_info *partitions;
     uint32_t partition_count;
+    struct gaps *gaps; /* Of all runs of Kafka; may be NULL before the first. */
     /* From releases.c. */
     char version[64];
     char librdkafka[64];       /* Its version; "" if no client is one. */

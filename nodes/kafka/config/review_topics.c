@@ -5,6 +5,11 @@
 #include "nodes/kafka/group/assignor.h"
 #include "nodes/kafka/metadata/topics.h"
 
+#include <stdlib.h>
+
+#define NAME_BITS 24
+#define SHORT_TEXT 2000 /* A search through so few topics costs less than a table. */
+
 struct cluster {
     const struct sim_plan *plan;
     const struct sim_plan_node *controller; /* It creates the topics; in ZooKeeper mode a broker. */
@@ -46,12 +51,22 @@ static const char *topics_at(const struct cluster *c, uint32_t step)
     return text < 0 ? "" : c->plan->texts[text];
 }
 
+/* Skip the commands before the first that has this name; none if no command has it. */
+static const char *skip_to(const char *text, const char *name)
+{
+    const char *at = memmem(text, strlen(text), name, strlen(name)); /* Faster than strstr(). */
+    while (at && at > text && *at != ';') {
+        at--;
+    }
+    return at ? at : text;
+}
+
 /* The first order that creates a topic, with the defaults filled in; false if there is none. */
 static bool find_creation(const struct cluster *c, const char *name,
                           struct kafka_topic_order *order)
 {
     for (uint32_t step = 0; step <= c->plan->fault_count; step++) {
-        struct kafka_topic_reader reader = {.text = topics_at(c, step),
+        struct kafka_topic_reader reader = {.text = skip_to(topics_at(c, step), name),
                                             .ids = ids_of(c->plan, c->controller)};
         while (kafka_topic_next(&reader, order)) {
             if (!order->alters && strcmp(order->topic.name, name) == 0) {
@@ -98,11 +113,20 @@ static bool is_shrunk(const struct cluster *c, const struct kafka_topic_order *o
     return false;
 }
 
+/* `seen` has a bit for the hash of each name so far, or is NULL. An order with a new name is the
+ * first, which saves a search through all topics. */
 static void review_order(const struct cluster *c, const struct kafka_topic_order *order,
-                         uint32_t step, struct sim_review *review)
+                         uint32_t step, uint8_t *seen, struct sim_review *review)
 {
     const char *name = order->topic.name;
-    struct kafka_topic_order first;
+    const uint64_t hash = sim_hash_bytes(name, strlen(name)) % (1 << NAME_BITS);
+    const bool is_first = seen && !(seen[hash / 8] >> hash % 8 & 1) && !order->alters;
+    struct kafka_topic_order first = *order;
+    first.topic.partitions +=
+        first.topic.partitions ? 0 : (uint32_t)kafka_value(c->controller, "num.partitions");
+    if (seen) {
+        seen[hash / 8] |= (uint8_t)(1 << hash % 8);
+    }
     if (c->broker_count < KAFKA_BROKERS_MAX && order->assigned >> c->broker_count) {
         kafka_refuse(review, "topics",
                      "INVALID_REPLICA_ASSIGNMENT: %.100s names broker %d; the ids are %d to %d",
@@ -115,7 +139,7 @@ static void review_order(const struct cluster *c, const struct kafka_topic_order
                      "INVALID_REPLICA_ASSIGNMENT: the partitions of %.100s have different numbers "
                      "of replicas",
                      name);
-    } else if (!find_creation(c, name, &first)) {
+    } else if (!is_first && !find_creation(c, name, &first)) {
         kafka_refuse(review, "topics",
                      "UNKNOWN_TOPIC_OR_PARTITION: %.100s is altered, but never created", name);
     } else if (order->topic.partitions &&
@@ -253,6 +277,8 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
     }
     uint32_t warned = 0;
     uint64_t partitions = 0;
+    uint8_t *seen =
+        c.plan && strlen(topics_at(&c, 0)) > SHORT_TEXT ? calloc(1 << NAME_BITS >> 3, 1) : NULL;
     for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
         struct kafka_topic_reader reader = {.text = topics_at(&c, step),
                                             .ids = ids_of(plan, c.controller),
@@ -260,7 +286,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
                                             .context = review};
         struct kafka_topic_order order;
         while (kafka_topic_next(&reader, &order)) {
-            review_order(&c, &order, step, review);
+            review_order(&c, &order, step, seen, review);
             warn_of_configs(&c, &order, &warned, review);
             partitions += order.alters ? 0 : order.topic.partitions;
         }
@@ -268,6 +294,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
             kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);
         }
     }
+    free(seen);
     if (c.plan) {
         warn_of_full_fetches(plan, brokers, partitions, review);
     }
