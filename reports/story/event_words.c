@@ -8,8 +8,8 @@ const struct event_form event_forms[] = {
     {SIM_REC_BOOT, EVENT_A, 1, NULL, "{node} start{s|}"},
     {SIM_REC_BOOT, .text = "{node} restart{s|}"},
     {SIM_REC_CRASH, EVENT_B, 0, NULL, "{node} crash{es|}"},
-    {SIM_REC_CRASH, EVENT_B, 1, NULL, "{node} crash{es|} and lose{s|} 1 unsynced write"},
-    {SIM_REC_CRASH, .text = "{node} crash{es|} and lose{s|} {b} unsynced writes"},
+    {SIM_REC_CRASH, EVENT_B, 1, NULL, "{node} crash{es|}{tie} and lose{s|} 1 unsynced write"},
+    {SIM_REC_CRASH, .text = "{node} crash{es|}{tie} and lose{s|} {b} unsynced writes"},
     {SIM_REC_PAUSE, .text = "{node} {is|are} paused"},
     {SIM_REC_RESUME, .text = "{node} resume{s|}"},
     {SIM_REC_LEAVE, .text = "{node} shut{s|} down"},
@@ -193,6 +193,7 @@ void event_append(char *text, size_t size, const struct sim_plan *plan, const st
     parts.node = parts.node ? parts.node : event_node_name(plan, r->node);
     parts.what = parts.what ? parts.what : what.text;
     parts.value = parts.value ? parts.value : value.text;
+    const char *tie = parts.tie ? parts.tie : "";
     const char *at = form_of(r, &parts);
     for (const char *open; (open = strchr(at, '{')); at = strchr(open, '}') + 1) {
         sim_append(text, size, "%.*s", (int)(open - at), at);
@@ -201,6 +202,9 @@ void event_append(char *text, size_t size, const struct sim_plan *plan, const st
         if (*bar == '|') {
             const char *word = 1 + (parts.plural ? bar : open);
             sim_append(text, size, "%.*s", (int)strcspn(word, "|}"), word);
+        } else if (key == 't') {
+            sim_append(text, size, "%s%s", tie, *tie ? "," : "");
+            tie = "";
         } else if (key == 'a' || key == 'b' || key == 'd') {
             sim_append(text, size, "%" PRId64,
                        (int64_t)(key == 'a'   ? r->a
@@ -214,7 +218,7 @@ void event_append(char *text, size_t size, const struct sim_plan *plan, const st
                                     : event_node_name(plan, r->peer));
         }
     }
-    sim_append(text, size, "%s", at);
+    sim_append(text, size, "%s%s", at, tie);
 }
 
 bool event_is_told_by_host(const struct sim_record *r)

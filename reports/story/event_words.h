@@ -12,7 +12,7 @@ enum event_test { EVENT_ANY, EVENT_NODE, EVENT_DETAIL, EVENT_A, EVENT_B, EVENT_L
 
 /* The first form that matches a record gives its sentence. `text` may contain {node}, {peer},
  * {detail}, {a}, {b}; {what}, the name of the message, timer, operation, fact, fault, setting,
- * check or tell; {value}; and {is|are}, which agrees with {node}. */
+ * check or tell; {value}; {is|are}, which agrees with {node}; and {tie}, if that is not last. */
 struct event_form {
     uint8_t kind; /* enum sim_record_kind */
     uint8_t test; /* enum event_test */
@@ -31,6 +31,7 @@ struct event_parts {
     const char *node;
     const char *what;
     const char *value;
+    const char *tie; /* The call that the fault is tied to: " just after it syncs". */
     bool plural;
 };
 

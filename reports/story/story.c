@@ -73,7 +73,8 @@ static bool is_healing(const struct sim_record *r)
 /* Word the line's event for its nodes and one more. False if it has no room for another. */
 static bool tell_of_node(const struct story *story, struct story_line *line, uint32_t node)
 {
-    const struct event_parts parts = {.node = line->nodes.text, .plural = line->nodes.text[0]};
+    const struct event_parts parts = {
+        .node = line->nodes.text, .tie = story->call, .plural = line->nodes.text[0]};
     if (!event_add_node(&line->nodes, story->plan, node)) {
         return false;
     }
@@ -135,11 +136,6 @@ static bool tell(struct story *story, const struct sim_record *r, struct story_l
         return false;
     }
     if (story->call[0] && tell_of_node(story, line, r->node)) {
-        const char *loss = strstr(line->words, " and lose");
-        char rest[sizeof line->words] = "";
-        SIM_APPEND(rest, "%s%s%s", story->call, loss ? "," : "", loss ? loss : "");
-        line->words[loss ? (size_t)(loss - line->words) : strlen(line->words)] = '\0';
-        SIM_APPEND(line->words, "%s", rest);
         line->record.sequence = 0; /* No other node joins this line. */
         story->call[0] = '\0';
         return true;

@@ -65,7 +65,7 @@ export function shortReport(run: RunData, i: number): string {
 
 /** What fills the gaps of a form; reports/story/event_words.h defines them. */
 type Gaps = Partial<
-  Record<'node' | 'peer' | 'what' | 'value' | 'detail' | 'a' | 'b', string | number>
+  Record<'node' | 'peer' | 'what' | 'value' | 'tie' | 'detail' | 'a' | 'b', string | number>
 >;
 
 /** `tested` is in the order of `enum event_test`. */
@@ -149,6 +149,7 @@ export function describeEvent(run: RunData, i: number): string {
       peer: nameOf(peer[i]),
       what,
       value,
+      tie: '',
       detail: detail[i],
       a: a[i],
       b: b[i],
