@@ -7,7 +7,7 @@ export default defineConfig(({ mode }) => ({
   build: {
     target: 'es2022',
     minify: 'terser',
-    terserOptions: { compress: { passes: 2 } },
+    terserOptions: { compress: { passes: 3 } },
     emptyOutDir: false,
     reportCompressedSize: false,
     rollupOptions: {

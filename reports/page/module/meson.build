@@ -5,15 +5,18 @@ page_cjson = static_library('cjson', get_option('page_cjson') / 'cjson/cJSON.c',
   c_args: ['-w', '-Oz'])
 
 # The code that every event passes is compiled for speed, and all else for size. Link-time optimisation
-# of the hot and warm parts saves a sixth of the time; the low inline threshold keeps its cost at 1 kB instead of 12.
+# of the hot and warm parts saves a sixth of the time; the low inline threshold keeps its cost below 1 kB instead of 12.
 page_cold = []
 page_warm = []
+page_once = []
 foreach source : sim_sources + nodes_sources
   folder = '@0@'.format(source).split('/')[1]
   if folder in ['base', 'clock', 'host', 'net', 'world']
     page_hot += source
   elif folder in ['check', 'disk', 'measure', 'raft', 'store', 'primary_backup']
     page_warm += source
+  elif folder in ['fault', 'plan']
+    page_once += source
   elif folder != 'registry.c'
     page_cold += source
   endif
@@ -27,7 +30,7 @@ page_libraries = [
     override_options: ['optimization=2'], include_directories: root_inc),
   static_library('warm', page_warm, c_args: page_args + '-flto', include_directories: root_inc),
   static_library('cold', page_cold, c_args: [page_args, nodes_args], include_directories: root_inc),
-  static_library('entry', 'platform.c', scenarios_portable, reports_portable, scenario_data,
+  static_library('entry', 'platform.c', page_once, scenarios_portable, reports_portable, scenario_data,
     c_args: page_args + '-Oz', include_directories: root_inc),
   page_cjson,
 ]
@@ -44,7 +47,7 @@ foreach name, choices : {'simulator': nodes_args, 'raft_only': '-DFALLACY_KINDS=
   executable(name, '../../../nodes/registry.c', 'module.c', 'fields.c', 'film.c', name_suffix: 'wasm',
     objects: page_objects, include_directories: root_inc, c_args: [page_args, '-Oz', choices],
     link_args: ['-mexec-model=reactor', '-Wl,--strip-all', '-Wl,--compress-relocations',
-                '-Wl,--max-memory=2147483648', '-Wl,-mllvm,-inline-threshold=30'])
+                '-Wl,--max-memory=2147483648', '-Wl,-mllvm,-inline-threshold=10'])
 endforeach
 
 # Tells `fallacy report` which scenarios the page can run.

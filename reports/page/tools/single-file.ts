@@ -22,7 +22,7 @@ const LOADER = `(async () => {
 function gzip(text: string): Buffer {
   const file = 'node_modules/.script.js';
   writeFileSync(file, text);
-  return execFileSync('zopfli', ['--i1', '-c', file]);
+  return execFileSync('zopfli', ['--i15', '-c', file]);
 }
 
 function policy(scripts: string[]): string {
