@@ -90,7 +90,7 @@ static void print_knob_outcome(const struct variant *v)
         .context = &missed, .kinds = 1U << SIM_REC_FAULT, .record = note_missed_fault};
     const struct sim_world *world = run_variant(v, &scenario, &runner, &sink);
     if (world) {
-        printf(INDENT "%-9s %s%s\n", outcome_met(world) ? "passes" : "fails", v->sets[0],
+        printf(INDENT "%-9s %s%s\n", outcome_met(world) ? "passes" : "fails", v->sets[v->count - 1],
                missed ? COLOUR_RED " (a fault affects no node)" COLOUR_OFF : "");
     }
     runner_release(&runner);
@@ -104,7 +104,8 @@ static void print_knob_outcomes(const char *file, const cJSON *step)
     for (const cJSON *knob = course_first(step, "knobs"); knob; knob = knob->next) {
         for (const cJSON *value = knob->child; value; value = value->next) {
             struct variant v;
-            variant_of_knob(&v, file, step, knob, value);
+            variant_of_step(&v, file, step, false);
+            variant_add(&v, knob->string, value);
             print_knob_outcome(&v);
         }
     }
@@ -164,14 +165,14 @@ static bool do_step(const char *file, const cJSON *step, const struct course_mod
     const bool is_task = course_member(step, "task") != NULL;
     const bool reveal = mode->teacher || (mode->print && mode->run && !is_task);
     struct variant v;
-    variant_of_step(&v, file, step, "set");
+    variant_of_step(&v, file, step, false);
     if (mode->print) {
         print_question(step);
         print_commands(step, &v, mode);
     }
     bool right = !mode->run || !course_member(step, "expect") || ends_as(&v, !is_task, mode->print);
     if (is_task) {
-        variant_of_step(&v, file, step, "solution");
+        variant_of_step(&v, file, step, true);
         if (reveal) {
             printf(INDENT "Solution:\n");
             print_command(&v);

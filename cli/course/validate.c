@@ -19,7 +19,8 @@ static bool knobs_load(const char *file, const cJSON *step)
     for (const cJSON *knob = course_first(step, "knobs"); knob; knob = knob->next) {
         for (const cJSON *value = knob->child; value; value = value->next) {
             struct variant v;
-            variant_of_knob(&v, file, step, knob, value);
+            variant_of_step(&v, file, step, false);
+            variant_add(&v, knob->string, value);
             if (!loads(&v)) {
                 return false;
             }
@@ -69,7 +70,7 @@ static bool solution_is_allowed(const cJSON *tree, const cJSON *step)
 static const char *problem_of(const struct scenario *scenario, const cJSON *step)
 {
     struct variant v;
-    variant_of_step(&v, scenario->file, step, "set");
+    variant_of_step(&v, scenario->file, step, false);
     if (!loads(&v)) {
         return "its \"set\" or \"expect\" causes the error above";
     }
@@ -79,7 +80,7 @@ static const char *problem_of(const struct scenario *scenario, const cJSON *step
     if (!knobs_load(scenario->file, step)) {
         return "one of its \"knobs\" causes the error above";
     }
-    variant_of_step(&v, scenario->file, step, "solution");
+    variant_of_step(&v, scenario->file, step, true);
     if (!loads(&v)) {
         return "its \"solution\" causes the error above";
     }

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-static void add_set(struct variant *v, const char *path, const cJSON *json)
+void variant_add(struct variant *v, const char *path, const cJSON *json)
 {
     char *value = cJSON_PrintUnformatted(json);
     if (value && v->count < VARIANT_SETS_MAX &&
@@ -16,28 +16,23 @@ static void add_set(struct variant *v, const char *path, const cJSON *json)
     cJSON_free(value);
 }
 
-static void add_expectation(struct variant *v, const cJSON *step)
+static void add_changes(struct variant *v, const cJSON *step, const char *key)
 {
+    for (const cJSON *change = course_first(step, key); change; change = change->next) {
+        variant_add(v, change->string, change);
+    }
+}
+
+void variant_of_step(struct variant *v, const char *file, const cJSON *step, bool solved)
+{
+    *v = (struct variant){.file = file};
+    add_changes(v, step, "set");
+    if (solved) {
+        add_changes(v, step, "solution");
+    }
     if (course_member(step, "expect")) {
-        add_set(v, "expect", course_member(step, "expect"));
+        variant_add(v, "expect", course_member(step, "expect"));
     }
-}
-
-void variant_of_step(struct variant *v, const char *file, const cJSON *step, const char *changes)
-{
-    *v = (struct variant){.file = file};
-    for (const cJSON *change = course_first(step, changes); change; change = change->next) {
-        add_set(v, change->string, change);
-    }
-    add_expectation(v, step);
-}
-
-void variant_of_knob(struct variant *v, const char *file, const cJSON *step, const cJSON *knob,
-                     const cJSON *value)
-{
-    *v = (struct variant){.file = file};
-    add_set(v, knob->string, value);
-    add_expectation(v, step);
 }
 
 bool variant_load(const struct variant *v, struct scenario *scenario)

@@ -16,11 +16,9 @@ struct variant {
     bool incomplete; /* A change did not fit. */
 };
 
-/* `changes` is "set" or "solution". */
-void variant_of_step(struct variant *v, const char *file, const cJSON *step, const char *changes);
-/* A task with one value of one knob, which becomes `sets[0]`. */
-void variant_of_knob(struct variant *v, const char *file, const cJSON *step, const cJSON *knob,
-                     const cJSON *value);
+/* With the step's "set", and if `solved` also its "solution". */
+void variant_of_step(struct variant *v, const char *file, const cJSON *step, bool solved);
+void variant_add(struct variant *v, const char *path, const cJSON *json);
 /* False after a message on stderr. Release the scenario in either case. */
 bool variant_load(const struct variant *v, struct scenario *scenario);
 

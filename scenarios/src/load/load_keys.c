@@ -250,8 +250,8 @@ static const struct sim_knob lesson_step_keys[] = {
     KEY_WITH("solution", "expect", "pairs", "task: paths and values that solve it."),
     KEY("terms", "text", "Defines the terms that this step is the first to use."),
     KEY("names", "step_names",
-        "Paths of \"set\" and \"knobs\", each with a name for the page. An array also names each "
-        "value of a knob, or the two runs of a change on the live cluster."),
+        "Names for the page: of paths of \"set\" and \"knobs\", and of places in \"expect\". An "
+        "array also names each value of a knob, or the two runs of a change on the live cluster."),
     KEY("show", "live_part+", "The step is shown on the live cluster, with these parts."),
     KEY("draw", "text+", "Fields of the nodes that the playground draws in the diagram."),
     KEY("messages", "text", "The diagram has only the messages that this search finds."),

@@ -101,8 +101,8 @@ static void load_lesson_step(struct load *l, const struct json_at *at)
     if (kind_count != 1) {
         load_error(l, at, "expected exactly one of predict, run, see, change and task");
     } else if (json_member(at, "set").json && !json_member(at, "change").json &&
-               (json_member(at, "task").json || !json_member(at, "show").json)) {
-        load_error(l, at, "\"set\" needs \"change\", or \"show\" in a step that is no task");
+               !json_member(at, "show").json) {
+        load_error(l, at, "\"set\" needs \"change\" or \"show\"");
     }
 }
 
