@@ -45,4 +45,7 @@ static inline cJSON *page_add_row(cJSON *array)
     return row;
 }
 
+/* For each row of the history, for how long it was stale. The caller frees it. NULL: no memory. */
+uint64_t *page_staleness(const struct sim_world *world);
+
 #endif

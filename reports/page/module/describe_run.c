@@ -14,6 +14,42 @@
 #define DELIVERIES_MAX 16
 #define LISTED_MAX 3
 
+uint64_t *page_staleness(const struct sim_world *world)
+{
+    size_t count;
+    (void)sim_world_history(world, &count);
+    uint64_t *stale_ns = calloc(count + 1, sizeof *stale_ns);
+    if (stale_ns) {
+        sim_inspect_stale_reads(world, stale_ns);
+    }
+    return stale_ns;
+}
+
+static bool has_stale_read(const struct sim_world *world, uint32_t group)
+{
+    size_t count;
+    const struct sim_history_row *rows = sim_world_history(world, &count);
+    uint64_t *stale_ns = page_staleness(world);
+    bool found = false;
+    for (size_t i = 0; stale_ns && i < count; i++) {
+        found |= stale_ns[i] && rows[i].group == group;
+    }
+    free(stale_ns);
+    return found;
+}
+
+/* The key of the bound's measure in "metrics", and what it demands. */
+static void add_bound(cJSON *row, const struct sim_plan *plan, const struct sim_plan_check *c)
+{
+    const struct sim_measure own = sim_check_measure(c->group, c->check);
+    const struct sim_measure listed = sim_measure_at(plan, sim_measure_number(plan, &own));
+    cJSON *limit = cJSON_AddObjectToObject(row, "limit");
+    cJSON_AddStringToObject(limit, "measure", sim_measure_name(plan, &listed, true).text);
+    result_json_u64(limit, "relation", c->bound.relation);
+    result_json_u64(limit, "value", c->bound.value);
+    result_json_u64(limit, "high", c->bound.high);
+}
+
 cJSON *page_describe_result(const struct scenario *scenario, const struct sim_world *world)
 {
     cJSON *result = result_json_run(scenario, world, 0, outcome_met(world));
@@ -31,6 +67,11 @@ cJSON *page_describe_result(const struct scenario *scenario, const struct sim_wo
         cJSON_AddNumberToObject(row, "id", (double)recording_check_id(c));
         cJSON_AddNumberToObject(
             row, "packed", (double)recording_pack_verdict(c, state->verdict, state->exercised));
+        if (sim_check_is_bound(c->check)) {
+            add_bound(row, &scenario->plan, c);
+        } else if (state->violated && c->check == SIM_CHECK_LINEARIZABLE) {
+            cJSON_AddBoolToObject(row, "stale", has_stale_read(world, c->group));
+        }
     }
     size_t count;
     const uint64_t *hashes = sim_world_checkpoints(world, &count);
@@ -96,12 +137,11 @@ static void add_operations(struct page_trace *trace, const struct sim_world *wor
 {
     size_t count;
     const struct sim_history_row *rows = sim_world_history(world, &count);
-    uint64_t *stale = calloc(count + 1, sizeof *stale);
+    uint64_t *stale = page_staleness(world);
     if (!stale) {
         trace->operations.out_of_memory = true;
         return;
     }
-    sim_inspect_stale_reads(world, stale);
     for (size_t i = 0; i < count; i++) {
         const struct sim_operation *o = &rows[i].operation;
         const struct sim_node_kind *kind =

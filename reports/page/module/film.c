@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "reports/page/module/describe.h"
 #include "sim/client/history.h"
 #include "sim/plan/messages.h"
 #include "sim/world/inspect.h"
@@ -38,6 +39,7 @@ struct film {
     int64_t highest_term;
     uint32_t leader; /* Of that term. */
     enum status statuses[NODES_MAX];
+    uint64_t heard_ns[NODES_MAX]; /* When the node last received a message. */
     struct state states[NODES_MAX];
     struct sim_drawn_node timers[NODES_MAX];
     struct write writes[VALUES_MAX];
@@ -224,6 +226,12 @@ static void collect(void *context, const struct sim_record *r)
         f->touched = f->now_ns < f->from_ns && r->time_ns >= f->from_ns ? UINT32_MAX : 0;
         f->now_ns = r->time_ns;
     }
+    if (r->kind == SIM_REC_DELIVER) {
+        f->heard_ns[r->node] = r->time_ns;
+    } else if (r->kind == SIM_REC_RETURN && f->heard_ns[r->node] != r->time_ns) {
+        ROW(f, "timeout", r->node);
+        end_row(f);
+    }
     if (f->now_ns < f->from_ns && r->kind >= SIM_REC_SEND && r->kind <= SIM_REC_TIMER) {
         return; /* Most records are these. A change of a role or a log has another one, too. */
     }
@@ -248,11 +256,10 @@ static bool put_operations(struct film *f)
 {
     size_t count;
     const struct sim_history_row *rows = sim_world_history(f->session->world, &count);
-    uint64_t *stale_ns = calloc(count + 1, sizeof *stale_ns);
+    uint64_t *stale_ns = page_staleness(f->session->world);
     if (!stale_ns) {
         return false;
     }
-    sim_inspect_stale_reads(f->session->world, stale_ns);
     for (size_t i = 0; i < count; i++) {
         const struct sim_history_row *row = &rows[i];
         const bool writes = row->operation.function == SIM_WRITE;
@@ -260,13 +267,13 @@ static bool put_operations(struct film *f)
         const uint64_t end_ns = gave_up && row->result ? row->result : row->return_ns;
         (void)fprintf(f->out,
                       "[\"operation\",%" PRIu32 ",%d,%" PRIu64 ",%" PRIu64 ",%" PRId64 ",%" PRIu32
-                      ",%" PRIu64 "],",
+                      ",%" PRIu64 ",%d],",
                       sim_session_node(row->operation.client), writes,
                       writes    ? row->operation.value
                       : gave_up ? 0
                                 : row->result,
                       row->invoke_ns, end_ns == SIM_NEVER ? -1 : (int64_t)end_ns, row->outcome,
-                      stale_ns[i]);
+                      stale_ns[i], (int)row->server);
     }
     free(stale_ns);
     return true;

@@ -14,8 +14,9 @@
  *     held      time, value: a server has this write for the first time
  *     lost      time, value, 1: the leader of the highest term lacks this acknowledged write, which
  *               a server has had; 0: no longer
- *     operation client, writes, value, begin, end or -1, enum sim_outcome, for how long it was
- * stale end       hash
+ *     timeout   time, client: its operation ends, but not by an answer
+ *     operation client, writes, value, begin, end or -1, enum sim_outcome, staleness, server or -1
+ *     end       hash
  */
 #ifndef SCENARIOS_PAGE_FILM_H
 #define SCENARIOS_PAGE_FILM_H

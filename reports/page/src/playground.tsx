@@ -2,6 +2,8 @@
 import { computed } from '@preact/signals';
 import { Course, CourseBar } from './course/Course';
 import { LiveLesson, liveLessonAt } from './course/LiveLesson';
+import { ownReports } from './diagram/marks/draw';
+import { drawWaits } from './diagram/marks/waits';
 import { readLink } from './link/link';
 import { Front } from './live/Front';
 import { App } from './shell/App';
@@ -9,8 +11,11 @@ import { Catalogue } from './shell/Catalogue';
 import { mount } from './shell/mount';
 import { runs } from './state/runs';
 import { engine, visit } from './state/session';
+import './course/vocabulary';
 import './live/live.css';
 import './course/course.css';
+
+ownReports.push(drawWaits);
 
 /** The view of an address that opens no run. A folder without a course begins with its list. */
 function viewOf(fragment: string) {

@@ -40,7 +40,7 @@ test('the browser keeps the progress, and the course goes on there', async ({ re
   await page.getByRole('link', { name: 'Retries' }).click();
   await reader.settled();
   await reader.type('PageDown', 'PageDown', 'PageDown', 'PageDown', 'PageDown');
-  await expect(page.getByRole('status')).toContainText('executed once: holds (was violated)');
+  await expect(page.getByRole('status')).toContainText('no call was executed twice, unlike before');
   await page.getByRole('link', { name: 'Lesson 3' }).click();
   await page.reload();
   await expect(page.getByRole('listitem').nth(3)).toContainText('4 of 5 steps');
@@ -60,10 +60,12 @@ test('evidence has round numbers, and a task shows its values by name', async ({
 }) => {
   await reader.open('run=fallacies/two_more_copies_cost_money&step=1');
   await reader.type('PageDown');
-  await expect(page.locator('.evidence')).toContainText(/cost: \$0\.03\d\d$/);
+  await expect(page.locator('.evidence')).toContainText(/cost of the traffic: \$0\.03\d\d$/);
   await reader.open('run=pacelc/one_region&step=1');
   await reader.type('PageDown');
-  await expect(page.locator('.evidence')).toContainText(/zone a write latency p50: 8\d\d.µs$/);
+  await expect(page.locator('.evidence')).toContainText(
+    /median time of a write of zone a: 8\d\d.µs$/,
+  );
   await reader.open('run=commerce/charge_without_keys&step=1');
   await reader.type('PageDown');
   await expect(page.locator('.task')).not.toContainText('as it is');

@@ -35,7 +35,7 @@ test('four clicks lose a record, and acks=all keeps the promise', async ({ reade
     'in sync',
   ]);
   await reader.part('acks').getByRole('button', { name: 'all' }).click();
-  await expect(lastRow(reader)).toHaveText(['refused', 'ok', 'ok lost', 'no answer']);
+  await expect(lastRow(reader)).toHaveText(['refused', 'ok', 'will be lost', 'no answer']);
 });
 
 test('the mouse crashes, pauses, splits and drops, and Undo takes it back', async ({

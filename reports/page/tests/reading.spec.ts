@@ -11,7 +11,9 @@ test('a violation opens at its moment, with diverging logs and its likelihood', 
   await reader.open('scenarios');
   await reader.part('Search the scenarios').fill('R25');
   await page.getByRole('link').first().click();
-  await expect(reader.headline).toContainText('Match honest is violated: n2');
+  await expect(reader.headline).toContainText(
+    'A leader was wrong about what a follower had stored: n2',
+  );
   expect(await reader.timeMs()).toBe(443);
   await expect(reader.part('State').locator('.diverges')).toHaveCount(1);
   await expect(page.locator('.miniature').last()).toBeVisible();
@@ -40,7 +42,9 @@ test('the menu opens another scenario, and a lesson leads on to the next', async
   await expect(reader.headline).toContainText('no idempotency keys');
   await reader.part('Scenario').focus();
   await reader.part('Scenario').selectOption(BUG);
-  await expect(reader.headline).toContainText('Match honest is violated: n2');
+  await expect(reader.headline).toContainText(
+    'A leader was wrong about what a follower had stored: n2',
+  );
 });
 
 test('the reader zooms, pans, searches and folds', async ({ reader, page }) => {

@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { sum } from '../base/collections';
 import { Button } from '../base/controls';
 import { useAsync } from '../base/hooks';
+import { situated } from '../engine/task';
 import type { CatalogueEntry, RunData } from '../engine/types';
 import { compare, goToStep, sequelOf, stepAddress } from '../lesson/Lesson';
 import { Top } from '../live/Frame';
@@ -104,7 +105,8 @@ function onClicker(key: string): boolean {
   else if (step.kind === 'predict' && prediction.value === null) {
     prediction.value = step.correct;
     unfold(step.atNs ?? 0);
-  } else if ((step.kind === 'change' || step.kind === 'task') && !second) compare(run, step.sets);
+  } else if ((step.kind === 'change' || step.kind === 'task') && !second)
+    compare(run, situated(step, step.sets));
   else if (number < run.steps.length) goToStep(run, number + 1);
   else {
     const sequel = sequelOf(run.spec.name);

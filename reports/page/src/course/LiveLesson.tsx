@@ -8,6 +8,7 @@ import { sentence } from '../base/format';
 import { useAsync } from '../base/hooks';
 import { MS } from '../base/span';
 import { lessonSteps, parseDuration } from '../engine/scenario';
+import { situated } from '../engine/task';
 import type { CatalogueEntry, LessonStep, RunSpec } from '../engine/types';
 import { Choices } from '../lesson/Choices';
 import { Evidence } from '../lesson/Evidence';
@@ -115,8 +116,7 @@ function Verdict({ spec, step, sets }: { spec: RunSpec; step: LessonStep; sets: 
     </>
   ) : (
     <>
-      <b class="bad">Not yet.</b>{' '}
-      {value.reasons.map((reason) => sentence(reason.replaceAll('_', ' '))).join(' ')}
+      <b class="bad">Not yet.</b> {value.reasons.map(sentence).join(' ')}
     </>
   );
 }
@@ -127,7 +127,8 @@ function Step({ place }: { place: Place }) {
   const spec = useMemo(() => ({ name: entry.name, sets: [] }), [entry]);
   const [chosen, setChosen] = useState<number | null>(null);
   const [attempt, setAttempt] = useState<string[]>([]);
-  const variants = kind === 'change' ? [[], step.sets] : [kind === 'task' ? attempt : step.sets];
+  const variants =
+    kind === 'change' ? [[], step.sets] : [kind === 'task' ? situated(step, attempt) : step.sets];
   const asks = kind === 'predict' && chosen === null;
   const { play, error, ready } = usePlay(place, variants, !asks);
   const sequel = sequelOf(entry.name);

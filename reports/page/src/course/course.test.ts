@@ -2,10 +2,14 @@
 import { expect, test } from 'vitest';
 import { groupBy } from '../base/collections';
 import { contains } from '../base/span';
+import { waitsOf } from '../diagram/marks/waits';
 import { lessonSteps } from '../engine/scenario';
 import { playground } from '../engine/tests/program';
 import { EventKind } from '../engine/types';
+import { partsOf } from '../words/findings';
+import { CHECKS, MEASURES } from '../words/vocabulary';
 import { type Field, ORDER, overtaking, readFields, waysOf } from './fields';
+import './vocabulary';
 
 const { engine } = playground;
 const steps = engine.catalogue
@@ -65,6 +69,55 @@ test('every change has a name, unless it shows two systems on the live cluster',
     ({ kind, names, show }) => kind === 'change' && !show.length && !Object.keys(names).length,
   );
   expect(nameless.map(({ text }) => text)).toEqual([]);
+});
+
+const allSteps = engine.catalogue
+  .filter(({ hasSteps }) => hasSteps)
+  .flatMap(({ text }) => lessonSteps(JSON.parse(text)));
+
+test('every check and measure that a step names has plain words', () => {
+  const subjects = allSteps.flatMap((step) =>
+    Object.keys(step.expect).map((name) => partsOf(name).subject),
+  );
+  expect(subjects.filter((subject) => !CHECKS.has(subject) && !MEASURES.has(subject))).toEqual([]);
+});
+
+test('no step says where a picture is, because a phone stacks them', () => {
+  const texts = allSteps.flatMap(({ text, terms, because }) => [text, terms, because]);
+  expect(texts.filter((text) => /\b(on|to) the (left|right)\b/i.test(text))).toEqual([]);
+});
+
+test.each([
+  ['live/split_network', ['3 3']],
+  ['live/acks', ['all 3', 'all 2']],
+])('the task of %s is solved only by %s', async (name, solutions) => {
+  const [step] = steps.filter((each) => each.name === name && each.kind === 'task');
+  const [first, second] = step.knobs;
+  const base = { spec: { name, sets: [] }, nodes: [] };
+  const found = [];
+  for (const a of first.values) {
+    for (const b of second.values) {
+      const sets = [`${first.path}=${a}`, `${second.path}=${b}`];
+      if ((await engine.checkTask(step, base, { name, sets })).solved) found.push(`${a} ${b}`);
+    }
+  }
+  expect(found).toEqual(solutions);
+});
+
+test('the step on TrueTime has one misordered pair in view, and none without its change', async () => {
+  const name = 'clocks/truetime_commit_wait';
+  const [{ sets, atNs, forNs }] = steps.filter((step) => step.name === name);
+  const view = { fromNs: atNs ?? 0, untilNs: (atNs ?? 0) + (forNs ?? 0) };
+  const [before, after] = [
+    await engine.open({ name, sets: [] }),
+    await engine.open({ name, sets }),
+  ];
+  expect(waitsOf(before).filter(({ earlier }) => earlier)).toEqual([]);
+  const misordered = waitsOf(after).filter(({ earlier }) => earlier);
+  expect(misordered).toHaveLength(after.result.measures.misordered_commits);
+  const seen = misordered.filter(({ fromNs }) => contains(view, fromNs));
+  expect(seen.map(({ node, earlier }) => [earlier?.node, node])).toEqual([[0, 1]]);
+  expect(seen[0].earlier?.fromNs).toBeGreaterThan(view.fromNs);
 });
 
 test('neither the first nor the last answer is right in most predictions', () => {

@@ -1,5 +1,6 @@
 // Finds the source of each run, the simulator or a trace, and gives the run a worker.
 
+import { shortfallsOf } from '../words/findings';
 import type { Job } from './backend';
 import { unpack } from './block';
 import { commandLine, fileOfSpec } from './changes';
@@ -7,7 +8,7 @@ import { isOwnRun, type Manifest, type ManifestEntry, readEntries, studiesOf } f
 import { unpackRun } from './operations';
 import { writeRecording } from './recording';
 import { Remote, type WorkerLike } from './remote';
-import { brokenRules, unmetChecks, withExpectation } from './task';
+import { brokenRules, withExpectation } from './task';
 import { lastEventAt, messagesInFlight, nodeStates } from './time';
 import type { RawResult } from './trace';
 import type { Footage } from './types';
@@ -109,7 +110,7 @@ class PageEngine implements Engine {
     const spec = withExpectation(attempt, step);
     const result = await this.judge(spec);
     const scenario = JSON.parse((await this.jobOf(base.spec)).text);
-    const reasons = [...brokenRules(step, scenario, base, attempt), ...unmetChecks(result)];
+    const reasons = [...brokenRules(step, scenario, base, attempt), ...shortfallsOf(result, step)];
     return {
       solved: !reasons.length,
       reasons: reasons.map(clean),

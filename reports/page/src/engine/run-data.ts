@@ -36,7 +36,7 @@ export function toResult({
     hash: atEventLimit || events > EVENTS_MAX ? '' : hash,
     events,
     met,
-    checks: checks.map(({ name, verdict, expected, met, detail, at_ns, id }) => ({
+    checks: checks.map(({ name, verdict, expected, met, detail, at_ns, id, limit, stale }) => ({
       id,
       name,
       verdict,
@@ -45,6 +45,8 @@ export function toResult({
       detail: abbreviate(detail),
       atNs: at_ns,
       bound: id % 65536 >= FIRST_BOUND,
+      limit,
+      stale,
     })),
     measures: Object.fromEntries(
       Object.entries(metrics).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
@@ -155,7 +157,9 @@ const EMPTY_GROUP: Omit<Group, 'name' | 'kind'> = {
 export function toPackedRun(trace: Trace): PackedRun {
   const { head, events, operations, endNs } = trace;
   const { title = '', why = '', lesson = '', source = '' } = head.scenario;
-  const result = toResult(head.result);
+  // A recording lacks the limits, and only the judge of a lesson's step needs them.
+  const checks = head.result.checks.map((check) => ({ ...check, limit: undefined }));
+  const result = toResult({ ...head.result, checks });
   const { messages, messageNames } = joinMessages(trace);
   const faults = faultSpans(trace);
   const violation = findViolation(trace, result);

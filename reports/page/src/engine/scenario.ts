@@ -75,6 +75,9 @@ export function valueAt(scenario: unknown, path: string): string | undefined {
   return value === undefined ? value : formatValue(value);
 }
 
+const setsOf = (changes: Changes = {}) =>
+  Object.entries(changes).map(([path, value]) => `${path}=${formatValue(value)}`);
+
 export function lessonSteps(scenario: Scenario): LessonStep[] {
   return (scenario.steps ?? []).map((step) => {
     const kind = STEP_KINDS.find((key) => key in step) ?? 'run';
@@ -86,9 +89,8 @@ export function lessonSteps(scenario: Scenario): LessonStep[] {
       choices: step.choices?.map(limited) ?? [],
       correct: (step.correct ?? 0) - 1,
       because: limited(step.because),
-      sets: Object.entries(step.set ?? step.solution ?? {}).map(
-        ([path, value]) => `${path}=${formatValue(value)}`,
-      ),
+      sets: setsOf(step.solution ?? step.set),
+      given: setsOf(step.solution && step.set),
       knobs: Object.entries(step.knobs ?? {}).map(([path, values]) => ({
         path,
         values: values.map(formatValue),

@@ -1,11 +1,17 @@
 // Grades an attempt at a lesson's task. A link can carry any change, so the rules admit only what
 // the task's own controls can make, and the faults of its solution.
 import type { Scenario } from './scenario';
-import type { LessonStep, NodeInfo, Result, RunSpec } from './types';
+import type { LessonStep, NodeInfo, RunSpec } from './types';
+
+/** The changes that make a task's situation, and then those of an attempt. */
+export const situated = ({ given }: LessonStep, sets: string[]) => [
+  ...given,
+  ...sets.filter((set) => !given.includes(set)),
+];
 
 /** The run whose exit code says whether a step's expectation is met. */
 export function withExpectation(spec: RunSpec, step: LessonStep): RunSpec {
-  return { ...spec, sets: [...spec.sets, `expect=${JSON.stringify(step.expect)}`] };
+  return { ...spec, sets: [...situated(step, spec.sets), `expect=${JSON.stringify(step.expect)}`] };
 }
 
 const FAULT_KEYS = /^at (crash|pause|isolate|disconnect|partition|reseed)( for)?$/;
@@ -39,7 +45,7 @@ export function brokenRules(
   attempt: RunSpec,
 ): string[] {
   const knobs = step.knobs.flatMap(({ path, values }) => values.map((value) => `${path}=${value}`));
-  const others = attempt.sets.filter((set) => !knobs.includes(set));
+  const others = attempt.sets.filter((set) => !knobs.includes(set) && !step.given.includes(set));
   const faults = others.filter(
     (set) => step.sets.includes(set) || addsOneFault(set, scenario, nodes),
   );
@@ -53,12 +59,3 @@ export function brokenRules(
     );
   return reasons;
 }
-
-export const unmetChecks = ({ checks }: Result): string[] =>
-  checks
-    .filter(({ met }) => !met)
-    .map(({ name, verdict, expected, detail, bound }) =>
-      bound
-        ? `${name}: ${detail}`
-        : `The verdict of ${name} is "${verdict}", not "${expected ?? 'holds'}".`,
-    );

@@ -199,6 +199,11 @@ export interface Check {
   atNs: number | null;
   /** It is a bound on a measure, not a property. */
   bound: boolean;
+  /** It is a violated `linearizable`, and a read of its group was stale. */
+  stale?: boolean;
+  /** Of a bound, in the result of `judge`: its key in `measures`, `enum sim_relation`, and the
+   * limits in the measure's unit. */
+  limit?: { measure: string; relation: number; value: number; high: number };
 }
 
 /** A text in pieces. Those with an odd index are set apart: numbers, or asides. */
@@ -468,13 +473,16 @@ export interface LessonStep {
   because: string;
   /** change: the changes to compare with. task: a solution. Otherwise: those of the step's run. */
   sets: string[];
+  /** task: the changes that make its situation. An attempt comes on top. */
+  given: string[];
   /** task: the settings that the reader may change, as `${path}=${value}`. */
   knobs: { path: string; values: string[] }[];
   /** task: how many faults and fates the reader may add. */
   faults: number;
   /** Definitions. */
   terms: string;
-  /** By path: a knob's name and those of its values, a change's name, or those of its two runs. */
+  /** By path: a knob's name and those of its values, a change's name, or those of its two runs.
+   * By a place of `expect`, such as "workload:west": its name. */
   names: Record<string, string[] | undefined>;
   /** The parts of the live cluster, if the step is shown there. */
   show: string[];

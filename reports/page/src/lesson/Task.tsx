@@ -3,6 +3,7 @@ import { Button, CopyButton, Select } from '../base/controls';
 import { count, sentence, spaced } from '../base/format';
 import { useAsync } from '../base/hooks';
 import { valueAt } from '../engine/scenario';
+import { situated } from '../engine/task';
 import type { LessonStep, Run } from '../engine/types';
 import { withSets } from '../link/link';
 import { currentPlace } from '../state/place';
@@ -28,7 +29,11 @@ export function Knob({ step, knob, text, sets, standard, onChange }: KnobProps) 
   const { path, values } = knob;
   const [label, ...names] = step.names[path] ?? [settingName(path)];
   const value = new Map(sets.map(splitSet)).get(path) ?? '';
-  const given = valueAt(JSON.parse(text), path) ?? standard ?? 'as it is';
+  const given =
+    new Map(step.given.map(splitSet)).get(path) ??
+    valueAt(JSON.parse(text), path) ??
+    standard ??
+    'as it is';
   // The given value is no change.
   const listed = values.map((each) => (each === given && each !== value ? '' : each));
   const options = values.includes(given) ? listed : ['', ...listed];
@@ -83,6 +88,12 @@ function Verdict({ run, step, attempt }: StepProps & { attempt: Run }) {
 export function Task({ run, step }: StepProps) {
   const attempt = runs.value.at(1);
   const settings = run.groups.flatMap((group) => group.settings);
+  const tryWith = (sets: string[]) => branch(withSets(run.spec, situated(step, sets)));
+  function turn(path: string, value: string) {
+    if (!step.given.length) return changeSetting(attempt ?? run, path, value);
+    const kept = changesOf(attempt ?? run).filter((set) => splitSet(set)[0] !== path);
+    tryWith(value ? [...kept, `${path}=${value}`] : kept);
+  }
   return (
     <>
       <div class="task">
@@ -93,7 +104,7 @@ export function Task({ run, step }: StepProps) {
             text={run.scenario}
             standard={settings.find(({ path }) => path === knob.path)?.value}
             sets={changesOf(attempt ?? run)}
-            onChange={(value) => changeSetting(attempt ?? run, knob.path, value)}
+            onChange={(value) => turn(knob.path, value)}
           />
         ))}
         {step.faults > 0 && <FaultActions run={attempt ?? run} />}
@@ -102,7 +113,7 @@ export function Task({ run, step }: StepProps) {
             <Button class="link" onClick={() => branch(run.spec)}>
               Start again
             </Button>
-            <Button class="link" onClick={() => branch(withSets(run.spec, step.sets))}>
+            <Button class="link" onClick={() => tryWith(step.sets)}>
               Show a solution
             </Button>
           </p>

@@ -4,6 +4,7 @@ import {
   type Film,
   isLost,
   latest,
+  lossOf,
   members,
   reachOf,
   type State,
@@ -11,6 +12,7 @@ import {
   verdictOf,
 } from './film';
 import { arc, type Layout } from './layout';
+import { readsOwnCopy } from './reasons';
 import type { Hands } from './Stage';
 import { took } from './story';
 import { CITIES, SYSTEMS } from './systems';
@@ -97,8 +99,7 @@ export function Server(props: ServerProps) {
     candidate: `${members(votes).length} of ${film.servers} votes`,
     '': '',
   }[role];
-  const flaw =
-    status === 'down' ? '' : isLost(film, value, at) ? 'lost' : isOld(props) ? 'old' : '';
+  const flaw = status === 'down' ? '' : lossOf(film, value, at) || (isOld(props) ? 'old' : '');
   const above = layout.project || y <= layout.centre.y + 1;
   const state = [label, status !== 'down' && `x = ${value}`, flaw].filter(Boolean).join(', ');
   const control = hands
@@ -159,6 +160,7 @@ export const isBad = (verdict: Verdict) => verdict !== 'ok' && verdict !== 'wait
 export function answerOf(verdict: Verdict, operation?: { writes: boolean; value: number }): string {
   if (verdict === 'stale') return `${operation?.value}, stale`;
   if (verdict === 'ok' && !operation?.writes) return `${operation?.value}`;
+  if (verdict === 'doomed') return 'will be lost';
   return verdict === 'unstored' ? 'ok, no copy' : verdict;
 }
 
@@ -173,10 +175,10 @@ export function ClientFigure({ film, at, layout, client, apart }: Props & { clie
   );
   const first = before && `got ${answerOf(verdictOf(film, before, at), before)}; `;
   const detail =
-    verdict === 'lost'
+    verdict === 'lost' || verdict === 'doomed'
       ? ' was “ok”'
       : operation && verdict !== 'waits'
-        ? `, ${took(operation.end - operation.begin).replace('under ', '<')}`
+        ? `, ${readsOwnCopy(film, operation) ? 'own copy' : took(operation.end - operation.begin).replace('under ', '<')}`
         : '';
   // On a phone the words stand beside the figure, else above it.
   const inwards = layout.form === 'narrow' ? Math.sign(layout.centre.x - x) : 0;

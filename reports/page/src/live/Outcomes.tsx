@@ -7,6 +7,7 @@ import { done, others, shots, showBeside, situation, tableBehind } from './clust
 import { answerOf, isBad } from './Figures';
 import { verdictOf } from './film';
 import { now } from './player';
+import { remarkOn } from './reasons';
 import type { Shot } from './shoot';
 import { cutOffWords, operationOf } from './story';
 import { SYSTEM_KEYS, SYSTEMS } from './systems';
@@ -42,7 +43,8 @@ function cellsOf(client: string, place: number) {
     if (!shot || (!staged.includes(shot) && (!answered || (!operation && tableBehind.value))))
       return ['waits', '…'];
     const verdict = verdictOf(shot, operation, staged.includes(shot) ? now.value : shot.until);
-    return [isBad(verdict) ? `bad ${verdict}` : verdict, answerOf(verdict, operation)];
+    const remark = operation && verdict !== 'waits' ? remarkOn(shot, operation) : '';
+    return [isBad(verdict) ? `bad ${verdict}` : verdict, answerOf(verdict, operation), remark];
   });
 }
 
@@ -100,12 +102,12 @@ export function Outcomes() {
                     {words}
                   </td>
                 )}
-                {cells.map(([style, text], k) => (
+                {cells.map(([style, text, remark], k) => (
                   <td
                     key={k}
                     class={`${style} ${[system, beside].includes(SYSTEM_KEYS[k]) ? 'staged' : ''}`}
                   >
-                    {text === 'lost' && <s>ok</s>} {text}
+                    {text === 'lost' && <s>ok</s>} {text} {remark && <small>{remark}</small>}
                   </td>
                 ))}
               </tr>

@@ -12,9 +12,9 @@ import {
   type Layout,
   type Line,
   layoutOf,
-  lineBetween,
   lineThrough,
   type Point,
+  withSplit,
 } from './layout';
 
 const DRAG_MIN = 40;
@@ -213,23 +213,15 @@ export function Stage(props: Props) {
   const map = parts.includes('map') && film.servers <= 5;
   const clients = film.clients.slice(0, 2);
   const names = [...film.names.slice(0, film.servers), ...clients];
-  const layout = useMemo(() => layoutOf(form, film.servers, map, names), [form, map, `${names}`]);
-  const ground = useMemo(() => <Ground layout={layout} />, [layout]);
-  const drag = useDrag(layout, hands);
+  const whole = useMemo(() => layoutOf(form, film.servers, map, names), [form, map, `${names}`]);
+  const ground = useMemo(() => <Ground layout={whole} />, [whole]);
+  const drag = useDrag(whole, hands);
   const side = cutOffAt(film, at);
-  const line = useMemo(() => {
-    // On a map or a phone, a straight line may separate only the servers.
-    const lineFor = (all: string[]) => {
-      const points = (inside: boolean) =>
-        all
-          .filter((name) => side.includes(name) === inside)
-          .map((name) => layout.at[name] ?? layout.centre);
-      return lineBetween(points(true), points(false));
-    };
-    // A client that reaches both sides belongs to neither.
-    const parted = film.actors.filter((_, node) => latest(film.cuts, at)?.sets[node]);
-    return lineFor(parted) ?? lineFor(names.slice(0, film.servers));
-  }, [layout, `${side}`, film.system]);
+  const { line, layout } = useMemo(() => {
+    const cuts = latest(film.cuts, at)?.sets;
+    const others = film.actors.filter((name, node) => cuts?.[node] && !side.includes(name));
+    return withSplit(whole, side, others, clients);
+  }, [whole, `${side}`, film.system]);
   const states = statesAt(film, at);
   const leader = leaderAt(film, at);
   const inSync = members(states[leader]?.inSync ?? 0);
@@ -264,6 +256,7 @@ export function Stage(props: Props) {
       </svg>
       {controller && (
         <g class="controller" transform={`translate(${controller.x} ${controller.y})`}>
+          {!line && side.includes('controller') && <circle class="wall" r={18} />}
           <path d="M0 -12L12 0L0 12L-12 0Z" />
           <text y={-20}>controller</text>
         </g>

@@ -59,6 +59,18 @@ const QUESTIONS = {
   kafka: 'Which acks does a write wait for?',
 };
 
+/** Why the dial does not change how many reads are stale; empty if it does. */
+export function limitOfDial(system: SystemKey, { from, r, servers }: Setup): string {
+  if (system === 'raft') return 'Each way makes sure, so no read is stale.';
+  if (system === 'kafka')
+    return 'acks protects records, but a consumer gets them only later, whatever acks is.';
+  if (system === 'leaderless')
+    return Number(r) < servers ? '' : 'A read asks all servers, so one copy is enough.';
+  return from === 'any'
+    ? 'Waiting protects writes, not reads: a backup stores a write first, and applies it later.'
+    : 'The primary answers all reads. Waiting only protects writes from a failover.';
+}
+
 export function Tradeoff({ camera, system, setup, onPick }: Props) {
   const { dial } = SYSTEMS[system];
   const values: string[] = DIALS[dial].values(setup.servers);
@@ -98,6 +110,7 @@ export function Tradeoff({ camera, system, setup, onPick }: Props) {
       </div>
       <p class="staleness">of B’s reads are stale</p>
       <small>
+        {limitOfDial(system, setup)}{' '}
         {error ?? `Each stop is a run of its own, with ${WRITES} writes and up to ${READS} reads.`}
       </small>
     </section>

@@ -139,6 +139,9 @@ function nodesOf(system: SystemKey, setup: Setup, zones?: string[]) {
         'request.timeout.ms': 3000,
         'delivery.timeout.ms': 5000,
         'metadata.max.age.ms': 3000,
+        // By default, each broker behind a split would hold up the search for the leader by 10 s.
+        'socket.connection.setup.timeout.ms': 1000,
+        'socket.connection.setup.timeout.max.ms': 1000,
       },
     },
   ];

@@ -21,9 +21,11 @@ import { films, limit, moments, now, pace, paused, project } from './player';
 import { aheadMs, type Camera, type Shot, shoot } from './shoot';
 import { pairStoryOf, storyOf } from './story';
 import {
+  failoverMs,
   fitted,
   openingOf,
   patienceOf,
+  readyAt,
   type Setup,
   STANDARD,
   SYSTEM_KEYS,
@@ -66,11 +68,15 @@ export const settledAt = computed(() =>
     ...films.value.map(({ flights }) => flights.findLast(({ message }) => message.news)?.end ?? 0),
   ),
 );
-/** A little later, because the other systems may need more round trips. */
+/** A little later, because the other systems may need more round trips, or a failover. */
 export const restedAt = computed(() => {
-  const [film] = films.value;
-  const quiet = !situation.value.actions.length && film?.system !== 'raft';
-  return quiet ? 0 : settledAt.value + 6 * (film?.hopMs ?? 0);
+  const { actions, setup } = situation.value;
+  if (!actions.length && films.value.every(({ system }) => system !== 'raft')) return 0;
+  const fault = actions.findLast(({ does }) => /split|crash|pause/.test(does));
+  return Math.max(
+    settledAt.value + 6 * (films.value[0]?.hopMs ?? 0),
+    fault ? fault.at + failoverMs(setup) : 0,
+  );
 });
 
 const cameras: Camera[] = [];
@@ -234,10 +240,12 @@ export function act(deed: Deed, delay = 0) {
   rewrite({ ...situation.value, actions: [...done.value, { ...deed, at }] }, at);
 }
 
+/** A request waits for Raft's first election, which would otherwise refuse it. */
 export function ask(client: Client, does: 'write' | 'read', delay = 0) {
+  const { setup } = situation.value;
   act(
-    { does, client, server: serverFor(client, situation.value.setup.servers, done.value) },
-    delay,
+    { does, client, server: serverFor(client, setup.servers, done.value) },
+    Math.max(delay, readyAt(setup) - now.value),
   );
 }
 

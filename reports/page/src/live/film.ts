@@ -73,6 +73,8 @@ export interface Operation {
   end: number;
   outcome: 'waits' | 'ok' | 'refused' | 'no answer';
   staleMs: number;
+  /** The node that answered; -1 if none did. */
+  server: number;
 }
 
 export interface Film {
@@ -151,14 +153,25 @@ export function leaderAt(film: Film, at: number): number {
 export const isLost = (film: Film, value: number, at: number) =>
   film.losses.findLast((loss) => loss.value === value && loss.at <= at)?.lost ?? false;
 
-export type Verdict = Operation['outcome'] | 'stale' | 'lost' | 'unstored';
+/** A lost write is only doomed while an old primary's side still has it, and serves it to readers.
+ * Kafka's readers never see such a record. */
+export function lossOf(film: Film, value: number, at: number): 'lost' | 'doomed' | '' {
+  if (!isLost(film, value, at)) return '';
+  // A state has only the end of its log.
+  const keeps = (state: State) =>
+    state.status !== 'down' && state.value >= value && isLost(film, state.value, at);
+  return film.system !== 'kafka' && statesAt(film, at).some(keeps) ? 'doomed' : 'lost';
+}
+
+export type Verdict = Operation['outcome'] | 'stale' | 'lost' | 'doomed' | 'unstored';
 
 /** What has become of an operation by a time. */
 export function verdictOf(film: Film, operation: Operation | undefined, at: number): Verdict {
   if (!operation || operation.end > at) return 'waits';
   if (operation.outcome !== 'ok') return operation.outcome;
   if (!operation.writes) return operation.staleMs > 0 ? 'stale' : 'ok';
-  if (isLost(film, operation.value, at)) return 'lost';
+  const loss = lossOf(film, operation.value, at);
+  if (loss) return loss;
   // Only with acks=0 does the answer come before any copy.
   const overdue = at > operation.end + 3 * film.hopMs;
   return overdue && !((film.held.get(operation.value) ?? Infinity) <= at) ? 'unstored' : 'ok';
@@ -256,6 +269,7 @@ export function readFilm(text: string, span: { startMs: number; from: number; un
   };
   const editor = new Editor(film);
   const messages = new Map<string, Message>();
+  const timeouts = new Set<string>();
   for (const [type, ...row] of rows) {
     const at = ms(row[0]);
     if (type === 'state') {
@@ -298,20 +312,26 @@ export function readFilm(text: string, span: { startMs: number; from: number; un
       const down = message.to < servers && stateAt(film, message.to, at).status === 'down';
       if (message.delivered || down) message.ended = at;
       if (message.delivered) editor.arrived(message);
+    } else if (type === 'timeout') {
+      timeouts.add(`${row}`);
     } else if (type === 'held') {
       film.held.set(row[1], at);
     } else if (type === 'lost') {
       film.losses.push({ at, value: row[1], lost: row[2] > 0 });
     } else if (type === 'operation' && ms(row[3]) < span.until) {
-      const [client, writes, value, begin, end, outcome, staleNs] = row;
+      const [client, writes, value, begin, end, outcome, staleNs, server] = row;
       film.operations.push({
         client: film.names[client],
         writes: writes > 0,
         value,
         begin: ms(begin),
         end: end < 0 || ms(end) >= span.until ? Infinity : ms(end),
-        outcome: (['waits', 'ok', 'refused', 'no answer'] as const)[outcome],
+        // The history has a read that timed out as failed, because it changes nothing.
+        outcome: timeouts.has(`${[end, client]}`)
+          ? 'no answer'
+          : (['waits', 'ok', 'refused', 'no answer'] as const)[outcome],
         staleMs: staleNs / 1e6,
+        server,
       });
     } else if (type === 'end') {
       film.hash = row[0];

@@ -28,12 +28,14 @@ const FORMS = {
   half: { width: 620, height: 430, y: 215, ring: 150, radius: 43, client: { x: 66, y: 345 } },
   narrow: { width: 370, height: 420, y: 180, ring: 128, radius: 36, client: { x: 28, y: 398 } },
 };
+/** A map is flatter than a ring, so two fit on a phone at its full width. */
+const NARROW_MAP = { ...FORMS.narrow, height: 340, y: 140, client: { x: 28, y: 318 } };
 
 /** `names` are those of the servers, then of the two clients. */
 export function layoutOf(form: Form, servers: number, map: boolean, names?: string[]): Layout {
-  const { width, height, y, ring, radius, client } = FORMS[form];
-  const centre = { x: width / 2, y };
   const narrow = form === 'narrow';
+  const { width, height, y, ring, radius, client } = narrow && map ? NARROW_MAP : FORMS[form];
+  const centre = { x: width / 2, y };
   const scale = width / 285;
   const project = (east: number, north: number) => ({
     x: (east + 135) * scale,
@@ -97,6 +99,33 @@ export function lineBetween(side: Point[], others: Point[]): Line | undefined {
     }
   }
   return best;
+}
+
+/** The place on a line that has the most room for a client, whose words stand above it. */
+function placeOn(line: Line, layout: Layout): Point {
+  const { width, height, radius, at } = layout;
+  const { normal, offset } = line;
+  const places = range(2 * (width + height))
+    .map((i) => i - width - height)
+    .map((along) => ({
+      x: normal.x * offset - normal.y * along,
+      y: normal.y * offset + normal.x * along,
+    }))
+    .filter(({ x, y }) => x > radius && x < width - radius && y > 80 && y < height - 42);
+  const servers = Object.keys(at).filter((name) => /^n\d/.test(name));
+  const room = ({ x, y }: Point) =>
+    Math.min(...servers.map((name) => Math.hypot(at[name].x - x, at[name].y - (y - 20))));
+  return places.sort((a, b) => room(b) - room(a))[0] ?? layout.centre;
+}
+
+/** The line of a split, if one has everybody on the right side, and the layout that goes with it:
+ * a client that reaches both sides stands on the line. */
+export function withSplit(layout: Layout, side: string[], others: string[], clients: string[]) {
+  const pointsOf = (names: string[]) => names.flatMap((name) => layout.at[name] ?? []);
+  const line = lineBetween(pointsOf(side), pointsOf(others));
+  const [bridge] = clients.filter((name) => !side.includes(name) && !others.includes(name));
+  if (!line || !bridge) return { line, layout };
+  return { line, layout: { ...layout, at: { ...layout.at, [bridge]: placeOn(line, layout) } } };
 }
 
 export const between = (a: Point, b: Point, share: number): Point => ({

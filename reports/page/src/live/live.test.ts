@@ -15,7 +15,9 @@ import {
 } from './actions';
 import { readSituation, writeSituation } from './address';
 import { cutOffAt, type Film, leaderAt, members, stateAt, verdictOf } from './film';
+import { distanceFrom, layoutOf, withSplit } from './layout';
 import { paceOf } from './pace';
+import { isDeclined, remarkOn } from './reasons';
 import { type Shot, shoot } from './shoot';
 import { pairStoryOf, storyOf } from './story';
 import {
@@ -61,7 +63,7 @@ test('a write on the small side of a split has four different outcomes', async (
   expect(outcomes).toEqual([
     ['ok', 'refused'],
     ['ok', 'ok'],
-    ['ok', 'lost'],
+    ['ok', 'doomed'],
     ['ok', 'no answer'],
   ]);
 });
@@ -193,6 +195,22 @@ test.each([
     'got no answer, but it did happen',
     'up to date',
   ],
+  ['kafka&acks=1&do=300-split-n1-n2-A_10000-write-B-n4', 'B writes 1, and is told', 'no answer'],
+  ['kafka&do=300-split-n1-n2-A_400-write-B-n4', 'its side can choose one', 'not confirm'],
+  ['raft&do=300-split-n1-n2-A_3000-read-A-n1', 'read is !refused!', 'no answer'],
+  ['primary&do=300-split-n1-n2-A_2000-write-A-n1_3000-read-A-n1', 'will be lost', 'up to date'],
+  ['primary&do=300-split-n1-n2-A_2000-write-A-n1_3000-read-A-n1', 'network heals', 'is !lost!'],
+  [
+    'primary&apart=world&mode=sync&from=any&do=3000-write-A-n1_3350-read-B-n4',
+    'not applied',
+    'way',
+  ],
+  ['leaderless&apart=world&do=3000-write-A-n1_3020-read-B-n4', 'was still on its way', 'is still'],
+  [
+    'leaderless&apart=world&do=3000-split-n4-B_3100-write-A-n1_3500-heal_3501-read-B-n4',
+    'A newer write had been acknowledged',
+    'Nothing is broken',
+  ],
 ])('the story of %s gives the true reason', async (link, right, wrong) => {
   const { system, setup, actions } = readSituation(`live=${link}`);
   const story = storyOf(await film(system, actions, setup), setup, actions)
@@ -201,6 +219,44 @@ test.each([
   expect(story).toContain(right);
   expect(story).not.toContain(wrong);
 });
+
+test.each(SYSTEM_KEYS)('%s: servers that are all down refuse nothing', async (system) => {
+  const crashes = serverNames(5).map(
+    (server, i): Action => ({ at: 300 + i, does: 'crash', server }),
+  );
+  const read: Action = { ...write(400), does: 'read', client: 'B', server: 'n4' };
+  const shot = await film(system, [...crashes, read, write(401)]);
+  const answers = shot.operations.map((each) => `${each.outcome} ${remarkOn(shot, each)}`.trim());
+  expect(answers).toEqual([system === 'kafka' ? 'ok own copy' : 'no answer', 'no answer']);
+});
+
+test.each([
+  ['raft&do=300-split-n1-n2-A_3000-read-A-n1', true],
+  ['kafka&do=300-split-n1-n2-A_400-write-A-n1', true],
+  ['primary&mode=majority&do=300-split-n1-n2-A_400-write-A-n1', true],
+  // The client is with the majority, which has no leader yet or too strict a rule.
+  ['raft&do=300-split-n1-n2-A_301-write-B-n4', false],
+  ['kafka&acks=1&do=300-split-n1-n2-A_400-write-B-n4', false],
+  ['kafka&isr=5&do=300-split-n1-n2-A_15000-write-B-n4', false],
+  // Crashes are no split.
+  ['raft&do=300-crash-n3_301-crash-n4_302-crash-n5_400-write-A-n1', false],
+])('beside the leaderless store, %s shows the CAP theorem: %s', async (link, shows) => {
+  const { system, setup, actions } = readSituation(`live=${link}`);
+  const pair = [await film('leaderless', actions, setup), await film(system, actions, setup)];
+  const declined = pair.map((shot) => shot.operations.some(isDeclined));
+  expect(declined).toEqual([false, true]);
+  const story = pairStoryOf(pair, setup, actions);
+  expect(story.some(({ reason }) => reason.includes('CAP'))).toBe(shows);
+});
+
+test.each(['wide', 'half', 'narrow'] as const)(
+  '%s: a client that reaches both sides of a split stands on its line',
+  (form) => {
+    const others = ['n2', 'n3', 'n4', 'n5'];
+    const { line, layout } = withSplit(layoutOf(form, 5, false), ['n1'], others, ['A']);
+    expect(line && distanceFrom(line, layout.at.A)).toBeCloseTo(0);
+  },
+);
 
 /** Park and Miller's generator. */
 function dice(seed: number) {
@@ -294,7 +350,7 @@ function expectCommandLineToAgree(shot: Shot) {
     verdicts(shot).filter((verdict) => pattern.test(verdict)).length;
   expect({ hash, ok: measures.operations_ok, stale: measures.stale_reads ?? 0 }).toEqual({
     hash: shot.hash,
-    ok: count(/^(ok|stale|lost|unstored)$/),
+    ok: count(/^(ok|stale|lost|doomed|unstored)$/),
     stale: count(/stale/),
   });
 }

@@ -6,7 +6,9 @@ import { type Action, majorityOf } from './actions';
 import {
   cutOffAt,
   type Film,
+  latest,
   leaderAt,
+  lossOf,
   members,
   type Operation,
   reachOf,
@@ -15,12 +17,23 @@ import {
   statesAt,
   verdictOf,
 } from './film';
+import {
+  isDeclined,
+  isOnSmallSide,
+  leaderFor,
+  precedesLeader,
+  reachDuring,
+  readsOwnCopy,
+  storedButNotApplied,
+} from './reasons';
 import { KAFKA_REPLICAS_MAX, type Setup, SYSTEMS } from './systems';
 
 export interface Moment {
   at: number;
   title: string;
   reason: string;
+  /** It changes nothing for the clients. */
+  minor?: boolean;
 }
 
 const COUNTS = 'No One Two Three Four Five Six Seven Eight Nine'.split(' ');
@@ -47,8 +60,8 @@ class Narrator {
   }
 
   /** Of the sentences of one instant, the last one stands. */
-  say(at: number, title: string, reason: string) {
-    if (at >= 0 && at < this.film.until) this.moments.push({ at, title, reason });
+  say(at: number, title: string, reason: string, minor = false) {
+    if (at >= 0 && at < this.film.until) this.moments.push({ at, title, reason, minor });
   }
 
   private of = (part: number) => `${part} of ${this.film.servers}`;
@@ -79,13 +92,14 @@ class Narrator {
   /** What the system can still do, with these servers together. */
   private prospect(together: number, at: number): string {
     const { film, setup } = this;
-    if (together === 0) return 'No server runs, so none can answer. Click one to bring it back.';
+    if (together === 0)
+      return `No server runs, ${film.system === 'kafka' ? 'and a consumer has only its own copy' : 'so none can answer'}. Click one to bring it back.`;
     if (together === film.servers)
       return cutOffAt(film, at).includes('controller')
         ? 'The brokers go on. Without the controller, neither the leader nor the ISR can change.'
         : 'The servers still reach each other, but a client that is cut off reaches none.';
     if (film.system === 'leaderless')
-      return `${this.of(together)} servers can work together. A write needs ${setup.w}, a read ${setup.r}.`;
+      return `${together > 1 ? `${this.of(together)} servers can` : 'No two servers can'} work together. A write needs ${setup.w}, a read ${setup.r}.`;
     if (film.system === 'kafka')
       return 'The controller gives up on a broker only after 9 s without its heartbeat.';
     if (together < this.majority)
@@ -184,6 +198,7 @@ class Narrator {
         at,
         `~${name}~ asks for votes, but cannot win.`,
         `It reaches ${this.of(reach)} servers and needs ${this.majority}. It will keep trying.`,
+        true,
       );
     }
   }
@@ -244,6 +259,7 @@ class Narrator {
           state.term > before.term
             ? 'It has learnt of a later election.'
             : `It has not heard from a majority, so it cannot be sure that it still leads.`,
+          true,
         );
       else if (state.campaigns && (!before.campaigns || state.term !== before.term))
         this.campaign(node, state, hopeless);
@@ -291,40 +307,81 @@ class Narrator {
     return `acks=${setup.acks}: the producer waits for ${{ 0: 'nobody', 1: 'the leader alone' }[setup.acks] ?? 'all in-sync replicas'}.`;
   }
 
-  private failure({ client, begin, end, writes, value, outcome }: Operation): string {
+  failure(operation: Operation): string {
     const { film } = this;
-    const node = film.actors.indexOf(client);
-    const reach = Math.min(...[begin, end].map((at) => reachOf(film, node, at).length));
+    const { client, writes, outcome } = operation;
+    const reach = reachDuring(film, operation);
     const doubt = outcome === 'no answer' && writes ? ' The write may still happen.' : '';
-    if (film.system === 'kafka' && reach > 0)
-      return `${this.unconfirmed(node, value, end)}${doubt}`;
-    if (reach < this.needed(writes))
+    if (this.lacksServers(operation))
       return `${client} reaches ${this.of(reach)} servers, and ${reach ? `needs ${this.needed(writes)}` : 'that is too few'}.${doubt}`;
+    if (precedesLeader(film, operation))
+      return `${client} found no ${this.leader}: its side can choose one, but had not yet done so.${doubt}`;
+    if (film.system === 'kafka') return `${this.unconfirmed(operation)}${doubt}`;
     return `${client} did not find ${film.system === 'leaderless' ? 'enough servers' : `a working ${this.leader}`} in time.${doubt}`;
   }
 
-  /** Why Kafka has not confirmed a record. */
-  private unconfirmed(client: number, value: number, at: number): string {
+  private lacksServers = (operation: Operation) =>
+    reachDuring(this.film, operation) <
+    (this.film.system === 'kafka' ? 1 : this.needed(operation.writes));
+
+  /** Did the system decline only what its side of a split cannot do alone? */
+  declinesForSplit(operation: Operation): boolean {
     const { film, setup } = this;
-    const leader = leaderAt(film, at);
-    const inSync = reachOf(film, client, at).includes(leader)
-      ? members(stateAt(film, leader, at).inSync).length
-      : Infinity;
+    if (!isDeclined(operation) || !isOnSmallSide(film, operation)) return false;
+    if (film.system === 'leaderless') return this.lacksServers(operation);
+    if (precedesLeader(film, operation)) return false;
+    return (
+      leaderFor(film, operation.client, operation.begin) < 0 ||
+      (film.system === 'kafka' ? setup.acks === 'all' : this.lacksServers(operation))
+    );
+  }
+
+  /** Why Kafka has not confirmed a record. */
+  private unconfirmed({ client, value, end }: Operation): string {
+    const { film, setup } = this;
+    const leader = leaderFor(film, client, end);
+    const inSync = leader < 0 ? Infinity : members(stateAt(film, leader, end).inSync).length;
     if (setup.acks === 'all' && inSync < Number(setup.isr))
       return `The ISR has ${count(inSync, 'replica')}, and min.insync.replicas is ${setup.isr}.`;
-    return (film.held.get(value) ?? Infinity) <= at
-      ? `Kafka did not confirm it within 5 s. ${this.rule(true)}`
-      : 'The producer found no leader that took it within 5 s.';
+    if ((film.held.get(value) ?? Infinity) <= end)
+      return `Kafka did not confirm it within 5 s. ${this.rule(true)}`;
+    return leader < 0
+      ? 'The producer found no leader that took it within 5 s.'
+      : `${film.names[leader]} leads, but the producer spent its 5 s on brokers that did not answer.`;
+  }
+
+  /** Why a read has missed an acknowledged write. */
+  private stale(operation: Operation): string {
+    const { film, setup } = this;
+    const { server, begin, end, staleMs } = operation;
+    const fact = `A newer write had been acknowledged ${took(staleMs)} before.`;
+    if (storedButNotApplied(film, operation))
+      return `${film.names[server]} had stored the new x, but not applied it: it had not yet heard that the write is committed.`;
+    const missed = film.operations.find(
+      (each) => each.writes && each.outcome === 'ok' && each.value > operation.value,
+    );
+    const troubled = (at: number) =>
+      cutOffAt(film, at).length > 0 ||
+      statesAt(film, at).some(({ status }) => status !== 'running');
+    const since = missed?.begin ?? begin;
+    const broken =
+      troubled(since) ||
+      this.actions.some((each) => !('client' in each) && each.at >= since && each.at <= end);
+    if (broken || setup.apart !== 'world' || film.system === 'kafka')
+      return `${fact} ${this.rule(false)}`;
+    return 'Nothing is broken: the new x was still on its way. Waiting for it costs time. That is PACELC.';
   }
 
   /** Why a read that is not stale has its value. */
   private fresh({ value, end }: Operation): string {
     const { film } = this;
     const write = film.operations.find((each) => each.writes && each.value === value);
+    if (lossOf(film, value, end))
+      return `Only the old ${this.leader}’s side has the ${value}, and will erase it when it hears of the new one.`;
     if (write?.outcome === 'no answer' && write.end <= end)
       return `${write.client}’s write of ${value} got no answer, but it did happen.`;
     return film.system === 'kafka'
-      ? 'That is up to date. A consumer asks nobody: it answers from the records that it has fetched.'
+      ? 'A consumer asks nobody: it answers from its own copy, which happens to be up to date.'
       : 'That is up to date: no newer write had been acknowledged.';
   }
 
@@ -353,16 +410,7 @@ class Narrator {
         `By now it is on ${this.of(copies)} servers. ${copies ? '' : this.rule(true)}`,
       );
     } else if (staleMs > 0) {
-      const whole =
-        !cutOffAt(film, end).length &&
-        statesAt(film, end).every(({ status }) => status === 'running');
-      this.say(
-        end,
-        `${client} reads x = ${value}, which is !stale!.`,
-        whole && this.setup.apart === 'world'
-          ? 'Nothing is broken: the new x is still on its way. Waiting for it costs time. That is PACELC.'
-          : `A newer write had been acknowledged ${took(staleMs)} before. ${this.rule(false)}`,
-      );
+      this.say(end, `${client} reads x = ${value}, which is !stale!.`, this.stale(operation));
     } else {
       this.say(end, `${client} reads x = ${value} in ${time}.`, this.fresh(operation));
     }
@@ -373,7 +421,13 @@ class Narrator {
     for (const { at, value, lost } of film.losses) {
       const client = film.operations.find((each) => each.writes && each.value === value)?.client;
       const leader = film.names[leaderAt(film, at)];
-      if (lost)
+      if (lossOf(film, value, at) === 'doomed')
+        this.say(
+          at,
+          `${client} was told “ok” for ${value}, but it !will be lost!.`,
+          `${leader ?? `The new ${this.leader}`} leads without it. The old ${this.leader}’s side erases it when ${cutOffAt(film, at).length ? 'the network heals' : 'it hears of that'}.`,
+        );
+      else if (lost)
         this.say(
           at,
           `${client} was told “ok” for ${value}, and it is !lost!.`,
@@ -420,10 +474,12 @@ export const operationOf = (film: Film, client: string, place: number): Operatio
   film.operations.filter((each) => each.client === client)[place];
 
 function answerWords(film: Film, operation: Operation, at: number): string {
+  const answers = `answers ${operation.value}${readsOwnCopy(film, operation) ? ' from the client’s own copy' : ''}`;
   const words = {
-    ok: operation.writes ? 'says “ok”' : `answers ${operation.value}`,
-    stale: `answers ${operation.value}, which is !stale!`,
+    ok: operation.writes ? 'says “ok”' : answers,
+    stale: `${answers}, which is !stale!`,
     lost: 'says “ok”, and !loses! it',
+    doomed: 'says “ok”, and !will lose! it',
     unstored: 'says “ok”, but has !no copy!',
     refused: '!refuses!',
     'no answer': 'gives !no answer!',
@@ -432,9 +488,23 @@ function answerWords(film: Film, operation: Operation, at: number): string {
   return `${SYSTEMS[film.system].phrase} ${words[verdictOf(film, operation, at)]}.`;
 }
 
+/** What two answers to one request show. */
+function contrast(films: Film[], both: Operation[], setup: Setup): string {
+  const declining = both.findIndex(isDeclined);
+  if (declining < 0 || both.every(isDeclined)) {
+    const [first, second] = both.map(({ begin, end }) => took(end - begin));
+    return `The first took ${first}, the second ${second}.`;
+  }
+  const narrator = new Narrator(films[declining], setup, []);
+  return narrator.declinesForSplit(both[declining])
+    ? 'While the network is split, a store cannot both answer everyone and always be right. That is the CAP theorem.'
+    : `${SYSTEMS[films[declining].system].short}: ${narrator.failure(both[declining])}`;
+}
+
 /** For two systems side by side: each story names its system, and answers are compared. */
 export function pairStoryOf(films: Film[], setup: Setup, actions: Action[]): Moment[] {
   const stories = films.map((film) => storyOf(film, setup, actions));
+  const comparisons: Moment[] = [];
   const moments = stories.flatMap((story, i) =>
     story.map((moment) =>
       stories[1 - i].some(({ at, title }) => at === moment.at && title === moment.title)
@@ -450,17 +520,16 @@ export function pairStoryOf(films: Film[], setup: Setup, actions: Action[]): Mom
     const at = Math.max(first.end, second?.end ?? Infinity);
     if (!second || at === Infinity) continue;
     const both = [first, second];
-    const verdicts = both.map((operation, i) => verdictOf(films[i], operation, at));
-    const declines = verdicts.filter((verdict) => /refused|no answer/.test(verdict)).length;
-    const times = both.map(({ begin, end }) => took(end - begin));
-    moments.push({
+    comparisons.push({
       at,
       title: `${first.client} ${first.writes ? `writes ${first.value}` : 'reads'}. ${both.map((operation, i) => answerWords(films[i], operation, at)).join(' ')}`,
-      reason:
-        declines === 1 && cutOffAt(films[0], first.begin).length
-          ? 'While the network is split, a store cannot both answer everyone and always be right. That is the CAP theorem.'
-          : `The first took ${times[0]}, the second ${times[1]}.`,
+      reason: contrast(films, both, setup),
     });
   }
-  return inOrder(moments);
+  // A comparison stays until the next action, unless something important happens.
+  const displaces = ({ at, minor }: Moment) => {
+    const since = latest(actions, at)?.at ?? 0;
+    return minor && comparisons.some((each) => each.at >= since && each.at <= at);
+  };
+  return inOrder([...moments.filter((moment) => !displaces(moment)), ...comparisons]);
 }

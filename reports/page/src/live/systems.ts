@@ -172,9 +172,15 @@ export const SYSTEMS: Record<SystemKey, System> = {
   },
 };
 
-/** The other systems open when Raft has a leader, so that all four are ready for the first action. */
-export const openingOf = (system: SystemKey, { apart }: Setup) =>
-  system === 'raft' ? 0 : 300 * DISTANCES[apart].patience;
+/** By then all four systems are ready for a request: Raft has its first leader. */
+export const readyAt = ({ apart }: Setup) => 300 * DISTANCES[apart].patience;
+
+/** Only Raft shows its start. */
+export const openingOf = (system: SystemKey, setup: Setup) =>
+  system === 'raft' ? 0 : readyAt(setup);
+
+/** So long after a fault, Raft and the backups have replaced their leader. */
+export const failoverMs = ({ apart }: Setup) => 700 * DISTANCES[apart].patience;
 
 /** Kafka and the leaderless store keep their timeouts at any distance. */
 export const patienceOf = (system: SystemKey, { apart }: Setup) =>

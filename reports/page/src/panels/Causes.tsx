@@ -5,6 +5,7 @@ import { instant, sentence } from '../base/format';
 import type { Cause, Run, Violation } from '../engine/types';
 import { goTo, selectMessage, timeNs } from '../state/view';
 import { causesOf } from '../words/causes';
+import { violationWords } from '../words/findings';
 
 /** The cause before or after the selected time. */
 export const adjacentCause = (run: Run, direction: 1 | -1) =>
@@ -73,12 +74,14 @@ export function CauseStrip({ run }: { run: Run }) {
   );
 }
 
-/** The violated check, what it demands, and its whole witness. */
-export function Witness({ violation: { check, summary, detail } }: { violation: Violation }) {
+/** The violation in plain words, what its check demands, and its whole witness. */
+export function Witness({ run, violation }: { run: Run; violation: Violation }) {
+  const { check, summary, detail } = violation;
   return (
     <p class="witness">
-      <b class="bad">{check}</b> {summary && `requires: ${sentence(summary)}`} <b>What happened:</b>{' '}
-      {sentence(detail)}
+      <b class="bad">{sentence(violationWords(run) ?? 'a check is violated')}</b> The check{' '}
+      <code>{check}</code> {summary ? `requires: ${sentence(summary)}` : 'has found it.'}{' '}
+      <b>In detail:</b> {sentence(detail)}
     </p>
   );
 }

@@ -92,7 +92,7 @@ function Panels({ run }: { run: Run }) {
           ))}
         </nav>
       )}
-      {run.violation && <Witness violation={run.violation} />}
+      {run.violation && <Witness run={run} violation={run.violation} />}
       <div class="columns">
         <Inspector run={run} />
         <History run={run} />

@@ -6,6 +6,7 @@
 import { memoize } from '../base/collections';
 import { shorten } from '../base/format';
 import type { Cause, RunData } from '../engine/types';
+import { hasPlainWitness, violationWords } from './findings';
 
 const TIMELINE_MAX = 30;
 const OPERATIONS_MAX = 8;
@@ -16,12 +17,15 @@ const DETAIL_MAX = 240;
 /** In order of time, with the violation last. */
 export const causesOf = memoize((run: RunData): Cause[] => {
   if (!run.violation) return [];
-  const { timeNs, detail } = run.violation;
+  const { check, timeNs, detail } = run.violation;
   // The last step has the detail, unless the headline shows all of it.
-  const untold = detail && (run.answer || detail.length > HEADLINE_DETAIL_MAX);
+  const untold =
+    detail && hasPlainWitness(check) && (run.answer || detail.length > HEADLINE_DETAIL_MAX);
   const causes = run.violation.causes.map((cause, i, all) => {
-    const parts = [cause.text, `: ${shorten(detail, DETAIL_MAX)}`];
-    return untold && i === all.length - 1 ? { ...cause, parts, text: parts.join('') } : cause;
+    if (i < all.length - 1) return cause;
+    const what = violationWords(run) ?? cause.text;
+    const parts = untold ? [what, `: ${shorten(detail, DETAIL_MAX)}`] : [what];
+    return { ...cause, parts, text: parts.join('') };
   });
   const told = new Set(causes.map((cause) => cause.timeNs));
   const timeline = run.story.filter((line) => line.timeNs < timeNs);

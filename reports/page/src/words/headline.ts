@@ -1,9 +1,10 @@
 // The sentence that tells the outcome, the line below it, and the names of the runs.
 import { duration, instant, shorten, spaced } from '../base/format';
 import { firstDifference } from '../engine';
-import type { Parts, Run, RunData } from '../engine/types';
+import type { Parts, Run, RunData, Violation } from '../engine/types';
 import { HEADLINE_DETAIL_MAX } from './causes';
 import { FIGURES, valueIn } from './figures';
+import { hasPlainWitness, violationWords } from './findings';
 import { premiseOf } from './premise';
 
 export interface Headline {
@@ -51,12 +52,18 @@ const answerOf = ({ answer }: RunData) =>
     return i ? part : part.replace(/^(Yes|No)[:,.] /, '');
   });
 
+function violationParts(run: RunData, { check, detail }: Violation): Parts {
+  const words = violationWords(run);
+  const told = detail && (!words || hasPlainWitness(check));
+  const witness = told ? `: ${shorten(detail, HEADLINE_DETAIL_MAX)}` : '';
+  return words ? ['', words, witness] : [`${spaced(check)} is `, 'violated', witness];
+}
+
 function outcome(run: RunData): Parts {
   const { violation, summary } = run;
   if (!run.result.hash && !violation)
     return [`This run is unfinished: it ends at ${instant(run.endNs)}.`];
-  const detail = violation?.detail ? `: ${shorten(violation.detail, HEADLINE_DETAIL_MAX)}` : '';
-  const found = violation && [`${spaced(violation.check)} is `, 'violated', detail];
+  const found = violation && violationParts(run, violation);
   return asSentence(
     answerOf(run) ?? found ?? (summary.length ? summary : ['no check was violated']),
   );
@@ -69,7 +76,7 @@ function verdictContrast(first: RunData, second: RunData): Parts | null {
     return ['', 'no check', ` is violated, but ${spaced(a.check)} is not checked`];
   if (!b) return a && ['', 'no check', ' is violated'];
   if (a?.check !== b.check)
-    return [`${spaced(b.check)} is `, 'violated', ` at ${instant(b.timeNs)}`];
+    return [...violationParts(second, b).slice(0, 2), ` at ${instant(b.timeNs)}`];
   // A check of the whole history may name different witnesses, even before the runs differ.
   if ((firstDifference(first, second) ?? 0) > Math.min(a.timeNs, b.timeNs))
     return ['the change comes too late: the violation has already occurred'];

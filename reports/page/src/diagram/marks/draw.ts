@@ -14,7 +14,10 @@ import {
 import { drawOutages, drawReports } from './notes';
 import { drawOperations } from './operations';
 import { drawLifelines, drawRoles } from './roles';
-import { type Mark, penFor, type Scene, visible } from './scene';
+import { type Mark, type Pen, penFor, type Scene, visible } from './scene';
+
+/** Marks for the reports of one kind, which only the playground has. True if it has drawn them. */
+export const ownReports: ((pen: Pen, scene: Scene) => boolean)[] = [];
 
 /** Draws one run in any form, from back to front, and returns the marks that it used. */
 export function drawScene(surface: Surface, scene: Scene): Set<Mark> {
@@ -32,7 +35,7 @@ export function drawScene(surface: Surface, scene: Scene): Set<Mark> {
     drawRoles(pen, scene);
     drawOperations(pen, scene);
     drawOutages(pen, scene);
-    if (!scene.drawData) drawReports(pen, scene);
+    if (!ownReports.some((draw) => draw(pen, scene)) && !scene.drawData) drawReports(pen, scene);
   });
   scene.drawData?.(pen, scene);
   drawViolation(pen, scene);

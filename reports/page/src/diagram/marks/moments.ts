@@ -4,6 +4,7 @@ import { count, instant, shorten } from '../../base/format';
 import { contains, lengthNs, overlaps } from '../../base/span';
 import type { RunData } from '../../engine/types';
 import { faultLabel } from '../../words/descriptions';
+import { violationWords } from '../../words/findings';
 import { circle, line, type Paint, type Type } from '../surface/surface';
 import { bar, type Pen, type Scene, visible } from './scene';
 
@@ -77,9 +78,10 @@ export function drawViolation(pen: Pen, scene: Scene) {
   const others =
     scene.run.result.checks.filter(({ bound, verdict }) => !bound && verdict === 'violated')
       .length - 1;
-  const label = `${violation.check} violated`;
+  const label = violationWords(scene.run) ?? `${violation.check} violated`;
   const texts = [
-    others > 0 && !scene.vertical ? `${label}, and ${count(others, 'other check')}` : label,
+    others > 0 && !scene.vertical ? `${label} (and ${count(others, 'more violation')})` : label,
+    label,
     'violated',
   ];
   texts.some((text) => annotate(pen, scene, violation.timeNs, text, { ...RED, bold: true }));
