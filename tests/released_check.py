@@ -254,7 +254,7 @@ def every_command_takes_every_scenario(_):
 
 
 @each_release
-def scenarios_histories_clusters_and_links_load(_):
+def scenarios_histories_clusters_and_links_load(release):
     for file in Path("catalogue").glob("*.json"):
         run(0, f"compile {file} --out x.plan")
     run((0, 1), "run shrunk.json")
@@ -263,7 +263,7 @@ def scenarios_histories_clusters_and_links_load(_):
     if Path("cluster.json").exists():
         elsewhere = BUILD.run("replay ../kafka.db", Path("catalogue"))
         assert elsewhere.returncode in (0, 1)
-        assert "did not record server.properties" in elsewhere.stderr
+        assert ("did not record server.properties" in elsewhere.stderr) == (release == "0.5.0")
         run((0, 1), "kafka what-if cluster.json", "broker")
         run((0, 1), "kafka plan cluster.json runbook.txt", "stop 1")
         link = dict(urllib.parse.parse_qsl(Path("link.txt").read_text().split("#")[1]))

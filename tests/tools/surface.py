@@ -68,6 +68,8 @@ PROBES = [
     "kafka what-if cluster.json --json",
     "kafka plan cluster.json runbook.txt --json",
     "hunt system.hunt --seeds 1..4 --jobs 1 --findings 1 --budget 1000000 --out found --json",
+    # A hunt that stops at a finding may have tested fewer checks, which are keys of its JSON.
+    f"hunt system.hunt --seeds 1..12 --jobs 1 {NO_BUG} --out nothing --json",
     "sweep found --json",
     f"sweep found {NO_BUG} --json",
     f"shrink swarm.json --seed 1 {BUG} --test --budget 1000000 --out found/saved.json --json",
