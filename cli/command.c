@@ -22,8 +22,8 @@ const struct command *command_find(const char *name)
         }
         suggest_consider(&suggestion, c->name);
     }
-    errors_add("there is no command '%s'%s\nSee: %s help", name, suggest_text(&suggestion, "").text,
-               shell_program());
+    errors_add("there is no command '%s'%s\nSee: %s help --all", name,
+               suggest_text(&suggestion, "").text, shell_program());
     return NULL;
 }
 

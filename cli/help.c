@@ -64,11 +64,19 @@ const struct command commands[] = {
         JOBS, SET, CODE, JSON),
      LINES("The scenario needs only \"nodes\". Each seed draws the faults, the clients, the sizes and "
             "the settings that the scenario leaves open, within what the node kinds promise to survive.",
-        "Each finding is saved as a test for `sweep`, with a shrunk scenario, an explanation and a "
+        "Each finding is saved as a file for `test`, with a shrunk scenario, an explanation and a "
             "page. That takes time in addition to --for. Ctrl-C keeps the failing run of each finding.",
         "The exit code is 1 if there is a finding, and 2 if the system does not work without faults."),
      NULL, command_hunt, true},
-    {running, "sweep", "SCENARIO --seeds A..B [OPTION]... | TEST|FOLDER... [OPTION]...",
+    {running, "test", "FILE_OR_FOLDER... [OPTION]...",
+     "Runs saved regression tests.",
+     OPTIONS({"shard", "I/N", "run only part I of N of the files, as in sweep"}, JOBS, SET,
+        {"junit", "FILE.xml", "write a JUnit report"}, CODE, JSON),
+     LINES("`hunt` and `shrink --test` write such tests. Each file names its own seeds, and a folder "
+            "stands for its .json files.",
+        "The exit code is 1 if a test fails, or no longer reaches the situation that it tests."),
+     NULL, command_sweep, true},
+    {running, "sweep", "SCENARIO --seeds A..B [OPTION]...",
      "Runs many seeds in parallel, and groups the failures by check.",
      OPTIONS({"seeds", "A..B", "the first and the last seed"},
         {"shard", "I/N", "run only part I of N, counted from 0; auto/N takes I from the task of a "
@@ -76,8 +84,7 @@ const struct command commands[] = {
         JOBS, SET,
         {"out", "FILE.db", "record the verdicts and measures of every seed"},
         {"junit", "FILE.xml", "write a JUnit report"}, CODE, JSON),
-     LINES("Without --seeds, it runs regression tests, as `hunt` and `shrink --test` write them: "
-            "each file names its own seeds, and a folder stands for its .json files.",
+     LINES("Without --seeds, it does the same as `test`.",
         "Ctrl-C stops the sweep and reports the seeds that have finished. The output files are "
             "then named FILE.partial.",
         "A crashed worker counts as a failure of its seed. A run that reaches the scenario's "
@@ -383,7 +390,8 @@ const struct command commands[] = {
      OPTIONS(HTML), LINES("FOLDER holds your own scenarios, which replace the catalogue.",
         PAGE_FILES),
      LINES("page --out playground.html"), command_page},
-    {learning, "help", "[COMMAND] [--json]", "Lists the commands, or describes one.", OPTIONS(JSON),
+    {learning, "help", "[COMMAND] [OPTION]...", "Lists the commands, or describes one.",
+     OPTIONS({"all", NULL, "list every command, not only the five to begin with"}, JSON),
      NULL, NULL, command_help_main},
     {"Other", "completion", "bash|zsh|fish", "Prints a completion script for a shell.",
      OPTIONS({NULL, "bash", "load it with: source <(fallacy completion bash)"},
@@ -443,25 +451,41 @@ static void print_command(const struct command *c)
     }
 }
 
-void command_help(const struct command *command)
+static void print_row(const struct command *c)
 {
-    if (command) {
-        print_command(command);
-        return;
-    }
+    printf("  fallacy %-11s %s\n", c->name, c->summary);
+}
+
+static void print_all(void)
+{
     print_wrapped(about, 0);
     for (const struct command *c = commands; c->name; c++) {
         if (c == commands || strcmp(c->group, c[-1].group) != 0) {
             printf("\n%s\n", c->group);
         }
         if (c->run) {
-            printf("  fallacy %-11s %s\n", c->name, c->summary);
+            print_row(c);
         }
     }
     printf("\n");
     print_wrapped(exit_codes, 0);
-    printf("\nTo begin:\n  %s run " RAFT "\n  %s list scenarios\n  %s help run\n", shell_program(),
-           shell_program(), shell_program());
+}
+
+void command_help(const struct command *command)
+{
+    static const char *const first[] = {"run", "hunt", "test", "explain", "report"};
+    if (command) {
+        print_command(command);
+        return;
+    }
+    print_wrapped(about, 0);
+    printf("\nTo begin:\n  %s run " RAFT "\n  %s list scenarios\n\n", shell_program(),
+           shell_program());
+    for (size_t i = 0; i < sizeof first / sizeof *first; i++) {
+        print_row(command_find(first[i]));
+    }
+    printf("\n`help COMMAND` describes a command. `help --all` lists the others, and the exit "
+           "codes.\n");
 }
 
 static void add_lines(cJSON *object, const char *name, const char *const *lines)
@@ -503,7 +527,9 @@ int command_help_main(int argc, char **argv)
 {
     const char *names[8] = {NULL};
     bool json = false;
-    const struct option_row options[] = {{"json", OPTION_FLAG, &json, NULL}, {NULL}};
+    bool all = false;
+    const struct option_row options[] = {
+        {"json", OPTION_FLAG, &json, NULL}, {"all", OPTION_FLAG, &all, NULL}, {NULL}};
     if (!options_read(options, argc, argv, names, 0, 8)) {
         return EXIT_INPUT;
     }
@@ -516,6 +542,10 @@ int command_help_main(int argc, char **argv)
     if (json) {
         return result_json_print(help_json(command)) ? EXIT_MET : EXIT_FAULT;
     }
-    command_help(command);
+    if (all && !command) {
+        print_all();
+    } else {
+        command_help(command);
+    }
     return EXIT_MET;
 }

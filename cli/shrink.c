@@ -264,7 +264,7 @@ static int write_test(const struct shrink_request *request, const struct shrink 
         (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
         return result_json_print(object) ? EXIT_MET : EXIT_FAULT;
     }
-    const char *const words[] = {"sweep", request->out, NULL};
+    const char *const words[] = {"test", request->out, NULL};
     printf("%s failed in %" PRIu64 " of %" PRIu64 " new seeds. The test runs %" PRIu64
            " seed%s%s.\nRun it: %s\n",
            lasting.check, lasting.hits, lasting.runs, lasting.seeds, SIM_PLURAL(lasting.seeds),

@@ -41,7 +41,7 @@ const struct command *command_find(const char *name);
 /* The subcommand that `word` selects; NULL if there is none, or no word. */
 const struct command *command_part(const struct command *command, const char *word);
 
-/* Print help on stdout; of everything if `command` is NULL. */
+/* Print help on stdout; the commands to begin with if `command` is NULL. */
 void command_help(const struct command *command);
 
 /* The whole program: argv as main() gets it; returns an enum exit_code. */

@@ -167,7 +167,7 @@ void hunt_report_text(const struct hunt *h)
                  (uint64_t)s->tally.seeds, SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns),
                  (uint64_t)s->tally.served);
     if (s->cause_count > 0) {
-        const char *const words[] = {"sweep", h->out, NULL};
+        const char *const words[] = {"test", h->out, NULL};
         (void)printf("Run the tests: %s\n", shell_line(words, NULL, 0));
     }
 }

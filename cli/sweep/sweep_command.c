@@ -57,6 +57,9 @@ static bool read_words(struct sweep_words *words, struct sweep_request *request,
     if (!options_read(options, argc, argv, words->files, 1, argc)) {
         return false;
     }
+    if (strcmp(argv[0], "test") == 0 && (words->seeds || words->out)) {
+        return errors_add("a test names its own seeds; use `sweep` for --seeds and --out");
+    }
     if (!words->seeds) {
         return (!words->out || errors_add("--out needs --seeds; for example: --seeds 1..200")) &&
                options_jobs(words->jobs, &request->jobs);

@@ -1,4 +1,4 @@
-/* `fallacy sweep` without --seeds: regression tests, each with the seeds that its file names. */
+/* `fallacy test`: regression tests, each with the seeds that its file names. */
 #ifndef CLI_SWEEP_TESTS_H
 #define CLI_SWEEP_TESTS_H
 

@@ -8,7 +8,9 @@ TestSuite(cli, .init = make_folder, .fini = remove_folder, .timeout = 120);
 /* `help` and `--version` print what they should. */
 Test(cli, helps)
 {
-    EXPECT_EXIT(0, "help", "fallacy sweep");
+    EXPECT_EXIT(0, "help", "To begin", "fallacy hunt", "fallacy test", "help --all");
+    EXPECT_EXIT(0, "help --all", "fallacy sweep", "fallacy merge");
+    EXPECT_EXIT(2, "test found --seeds 1..2", "use `sweep`");
     EXPECT_EXIT(0, "help sweep", "--junit FILE.xml");
     EXPECT_EXIT(0, "run --help", "--level");
     EXPECT_EXIT(0, "--version", "fallacy 0.");

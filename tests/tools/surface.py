@@ -71,6 +71,7 @@ PROBES = [
     # A hunt that stops at a finding may have tested fewer checks, which are keys of its JSON.
     f"hunt system.hunt --seeds 1..12 --jobs 1 {NO_BUG} --out nothing --json",
     "sweep found --json",
+    "test found --json",
     f"sweep found {NO_BUG} --json",
     f"shrink swarm.json --seed 1 {BUG} --test --budget 1000000 --out found/saved.json --json",
     "help run --json",
@@ -97,7 +98,7 @@ class Build:
 
 
 def help_lines(build: Build, folder: Path) -> Iterator[str]:
-    overview = build.run("help", folder).stdout
+    overview = build.run("help --all", folder).stdout or build.run("help", folder).stdout
     for command in set(re.findall(r"^  (?:fallacy )?([a-z]+) +[A-Z]", overview, re.MULTILINE)):
         yield f"command {command}"
         text = build.run(f"help {command}", folder).stdout
