@@ -98,7 +98,8 @@ Test(kafka_runbooks, a_move_waits_for_a_broker_that_is_down)
     import_two_topics("4.1");
     write_file("m", MOVES(MOVE(0, "4")));
     write_file("steps", "add 4\nstop 4\nreassign m\n");
-    EXPECT_EXIT(1, PLAN " --fail-on unfinished", "or the controllers: a-0\n", "Not tested: step 3",
+    const char *const line = PLAN " --fail-on unfinished";
+    EXPECT_EXIT(1, line, "or the controllers: a-0\n", "Not tested: step 3",
                 "found no harm, but it is no all-clear");
     write_file("steps", "add 4\nstop 4\nreassign m\nreturn 4\nstop 4\n");
     EXPECT_EXIT(1, PLAN " --fail-on outage", "no leader: a-0\n", "No order");
