@@ -272,6 +272,14 @@ def scenarios_histories_clusters_and_links_load(release):
 
 
 @test
+def saved_tests_run_as_tests_and_as_a_sweep(_):
+    folder = BUILD.folder / "tests" / "released-0.8.0" / "found"
+    for command in "test", "sweep":
+        run(1, f"{command} {folder}", "failed", "0 of")
+        run(0, f"{command} {folder} {surface.NO_BUG}", "passed")
+
+
+@test
 def only_an_export_starts_at_zero_without_saying_so(_):
     text = Path("history.edn").read_text()
     small = re.sub(r" 429496(\d{4})\]", r" \1]", text)

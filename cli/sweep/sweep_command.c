@@ -45,20 +45,18 @@ static bool read_words(struct sweep_words *words, struct sweep_request *request,
     words->jobs = cores_available();
     const struct option_row options[] = {
         {"seeds", OPTION_TEXT, &words->seeds, NULL},
+        {"out", OPTION_RECORDING, &words->out, NULL},
         {"shard", OPTION_TEXT, &words->shard, NULL},
         {"jobs", OPTION_U64, &words->jobs, NULL},
         {"set", OPTION_LIST, &words->sets, NULL},
-        {"out", OPTION_RECORDING, &words->out, NULL},
         {"junit", OPTION_FILE, &words->junit, NULL},
         {"json", OPTION_FLAG, &words->json, NULL},
         OPTION_ROWS_CODE,
         {NULL, OPTION_FLAG, NULL, NULL},
     };
-    if (!options_read(options, argc, argv, words->files, 1, argc)) {
+    const size_t skipped = strcmp(argv[0], "test") == 0 ? 2 : 0; /* A test names its own seeds. */
+    if (!options_read(options + skipped, argc, argv, words->files, 1, argc)) {
         return false;
-    }
-    if (strcmp(argv[0], "test") == 0 && (words->seeds || words->out)) {
-        return errors_add("a test names its own seeds; use `sweep` for --seeds and --out");
     }
     if (!words->seeds) {
         return (!words->out || errors_add("--out needs --seeds; for example: --seeds 1..200")) &&

@@ -10,7 +10,7 @@ Test(cli, helps)
 {
     EXPECT_EXIT(0, "help", "To begin", "fallacy hunt", "fallacy test", "help --all");
     EXPECT_EXIT(0, "help --all", "fallacy sweep", "fallacy merge");
-    EXPECT_EXIT(2, "test found --seeds 1..2", "use `sweep`");
+    EXPECT_EXIT(2, "test found --seeds 1..2", "--seeds");
     EXPECT_EXIT(0, "help sweep", "--junit FILE.xml");
     EXPECT_EXIT(0, "run --help", "--level");
     EXPECT_EXIT(0, "--version", "fallacy 0.");
