@@ -150,6 +150,16 @@ cJSON *body_of_request(const struct sim_operation *operation)
 
 /* ---- Answers -------------------------------------------------------------------------------- */
 
+bool body_has_fitting_type(cJSON *request, const cJSON *reply)
+{
+    const char *said = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "type"));
+    char right[64];
+    (void)snprintf(right, sizeof right, "%s_ok",
+                   cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(request, "type")));
+    cJSON_Delete(request);
+    return said && (strcmp(said, right) == 0 || strcmp(said, "error") == 0);
+}
+
 static void add_word(struct body_answer *answer, uint64_t word)
 {
     if (answer->count == answer->capacity) {

@@ -18,6 +18,9 @@ bool body_integer(const cJSON *item, int64_t *value);
 /* The body of the request for an operation, without "msg_id"; release with cJSON_Delete(). */
 cJSON *body_of_request(const struct sim_operation *operation);
 
+/* Is a reply an error, or of the request's type with "_ok"? Releases the request. */
+bool body_has_fitting_type(cJSON *request, const cJSON *reply);
+
 enum body_verdict {
     BODY_ANSWERED,    /* With `answer` and the words. */
     BODY_IN_DOUBT,    /* The outcome is unknown: the client gets no answer. */

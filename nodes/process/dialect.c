@@ -150,15 +150,10 @@ static void translate_echo(const struct sim_operation *operation, cJSON *body)
     cJSON_Delete(request);
 }
 
-const char *dialect_answer(const struct sim_operation *operation, const char *type, cJSON *body)
+const char *dialect_answer(const struct sim_operation *operation, cJSON *body)
 {
-    const char *said = cJSON_GetStringValue(field(body, "type"));
-    if (said && strcmp(said, "error") == 0) {
+    if (strcmp(field(body, "type")->valuestring, "error") == 0) {
         return NULL;
-    }
-    const size_t length = strlen(type);
-    if (!said || strncmp(said, type, length) != 0 || strcmp(said + length, "_ok") != 0) {
-        return "an answer of the wrong type";
     }
     const char *name = result_field(operation->function);
     if (has_other_field(body, name)) {

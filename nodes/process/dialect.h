@@ -14,8 +14,8 @@ uint64_t dialect_value(uint64_t value);
 /* Change a body of body_of_request(). */
 void dialect_request(const struct sim_operation *operation, cJSON *body);
 
-/* Change an answer to a request of this type into one for body_read_answer(). Returns what the tool
+/* Change an answer of the right type into one for body_read_answer(). Returns what the tool
  * would reject in it, or NULL. */
-const char *dialect_answer(const struct sim_operation *operation, const char *type, cJSON *body);
+const char *dialect_answer(const struct sim_operation *operation, cJSON *body);
 
 #endif

@@ -123,16 +123,6 @@ static struct asked *answered(struct process_node *node, struct sim_env *env, ui
     return row ? keep(node, env, &row->operation) : NULL;
 }
 
-/* What Maelstrom would reject in an answer, or NULL. */
-static const char *translate(const struct sim_operation *operation, cJSON *body)
-{
-    cJSON *request = body_of_request(operation);
-    const char *defect = dialect_answer(
-        operation, cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(request, "type")), body);
-    cJSON_Delete(request);
-    return defect;
-}
-
 /* As in Maelstrom, a poll with messages ends only when their offsets are committed. Then this takes
  * the words of `said`, and the client gets no answer yet. */
 static enum body_verdict take_poll(struct process_node *node, struct sim_env *env,
@@ -185,7 +175,10 @@ void requests_answer(struct process_node *node, struct sim_env *env, uint32_t cl
     }
     struct sim_operation operation = asked->operation;
     operation.function = commits ? WORKLOADS_COMMIT_OFFSETS : operation.function;
-    const char *defect = sim_setting(env, PROCESS_MAELSTROM) ? translate(&operation, body) : NULL;
+    const char *defect = !body_has_fitting_type(body_of_request(&operation), body)
+                             ? "an answer of the wrong type"
+                         : sim_setting(env, PROCESS_MAELSTROM) ? dialect_answer(&operation, body)
+                                                               : NULL;
     struct body_answer said = {0};
     enum body_verdict verdict = defect ? BODY_STRANGE : body_read_answer(&operation, body, &said);
     const bool done = verdict == BODY_ANSWERED && said.answer == SIM_ANSWER_OK;

@@ -154,6 +154,9 @@ static enum body_verdict read_answer(const struct server *server,
                                      struct body_answer *answer)
 {
     *answer = (struct body_answer){.answer = SIM_ANSWER_OK};
+    if (!body_has_fitting_type(request_of(server, operation), body)) {
+        return BODY_STRANGE;
+    }
     if (!is_error(body) && operation->function >= SIM_FUNCTION_OWN) {
         return server->product->extension->answer(operation, body, answer);
     }

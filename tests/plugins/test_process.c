@@ -146,6 +146,17 @@ Test(process, a_daemon_ends_with_its_node)
           "done; exit 1");
 }
 
+Test(process, an_answer_of_another_type_acknowledges_nothing)
+{
+    need_python();
+    static const char set[] =
+        "nodes[0].config.command=python3 -c \"$(sed -E 's/(read|write|cas)_ok/not_leader/' "
+        "nodes/process/example/store.py)\"";
+    const char *const sets[] = {set, "expect={\"crash_free\": \"violated\"}"};
+    const struct outcome outcome = run(STORE, sets, 2);
+    cr_expect(strstr(outcome.detail, "an answer of the wrong type"), "%s", outcome.detail);
+}
+
 /* A program receives its messages to itself, and its clock shows the world's time. */
 Test(process, a_program_may_write_to_itself)
 {
@@ -332,7 +343,7 @@ Test(process, times_are_given_once)
         "nodes[0].config.command=python3 -c \"$(sed '"
         "s/{..body, \"create.*/{\"type\": \"ts\", \"msg_id\": len(asked) - 1})/; "
         "s/{..body, \"in_reply_to\": msg_id}/"
-        "{\"type\": \"ok\", \"id\": body[\"ts\"], \"in_reply_to\": msg_id}/' "
+        "{\"type\": \"generate_ok\", \"id\": body[\"ts\"], \"in_reply_to\": msg_id}/' "
         "nodes/process/example/proxy.py)\" lin-tso",
         "clients[0].operations={\"generate\": 1}", "checks=[\"crash_free\", \"unique_ids\"]",
         "expect={}"};
@@ -386,10 +397,11 @@ static const char static_program[] =
     "int main(void) { char line[999]; long got = 0; time_t start = time(0);\n"
     "  while (fgets(line, sizeof line, stdin)) {\n"
     "    got = strstr(line, \"broadcast\") && !got ? AFTER(\"message\\\":\") : got;\n"
-    "    "
-    "printf(\"{\\\"dest\\\":\\\"c%ld\\\",\\\"body\\\":{\\\"in_reply_to\\\":%ld,\\\"messages\\\":[%"
-    "ld]}}\\n\",\n"
-    "      AFTER(\"src\\\":\\\"c\"), AFTER(\"msg_id\\\":\"), time(0) > start + 2 ? got : 0);\n"
+    "    char type[20]; sscanf(strstr(line, \"type\") + 7, \"%19[a-z]\", type);\n"
+    "    printf(\"{\\\"dest\\\":\\\"c%ld\\\",\\\"body\\\":{\\\"type\\\":\\\"%s_ok\\\",\"\n"
+    "      \"\\\"in_reply_to\\\":%ld,\\\"messages\\\":[%ld]}}\\n\",\n"
+    "      AFTER(\"src\\\":\\\"c\"), type, AFTER(\"msg_id\\\":\"), time(0) > start + 2 ? got : "
+    "0);\n"
     "    fflush(stdout); } }\n";
 
 Test(process, a_verdict_that_rests_on_the_real_clock_is_unknown, .init = make_folder,
