@@ -193,14 +193,15 @@ static void count_answer(struct session *session, const struct check_answer *ans
 
 static void put_summary(const struct session *session)
 {
-    printf("\n%-10s %-22s %7s %7s %9s %8s %12s %14s %10s\n", "type", "model", "files", "holds",
-           "violated", "unknown", "operations", "steps", "ms");
+    printf("\n%-10s %-22s %7s %7s %9s %8s %8s %12s %14s %10s\n", "type", "model", "files", "holds",
+           "violated", "unknown", "vacuous", "operations", "steps", "ms");
     for (size_t i = 0; i < session->row_count; i++) {
         const struct summary_row *r = &session->rows[i];
-        printf("%-10s %-22s %7" PRIu64 " %7" PRIu64 " %9" PRIu64 " %8" PRIu64 " %12" PRIu64
-               " %14" PRIu64 " %10.1f\n",
+        printf("%-10s %-22s %7" PRIu64 " %7" PRIu64 " %9" PRIu64 " %8" PRIu64 " %8" PRIu64
+               " %12" PRIu64 " %14" PRIu64 " %10.1f\n",
                r->type, r->model, r->files, r->verdicts[SIM_HOLDS], r->verdicts[SIM_VIOLATED],
-               r->verdicts[SIM_UNKNOWN], r->operations, r->steps, (double)r->wall_ns / 1e6);
+               r->verdicts[SIM_UNKNOWN], r->verdicts[SIM_VACUOUS], r->operations, r->steps,
+               (double)r->wall_ns / 1e6);
     }
     if (session->bad > 0) {
         printf("%" PRIu64 " files could not be read\n", session->bad);
@@ -219,6 +220,7 @@ static void put_words(const struct check_file *file, const struct check_answer *
     printf("%-40s %s%-9s%s %8" PRIu64 " operations %10" PRIu64 " steps %9.2f ms\n", file->path,
            colour, sim_verdict_name(r->verdict), COLOUR_OFF, r->operations, r->steps,
            (double)wall_ns / 1e6);
+    gaps_print(&answer->gaps, stdout);
     for (uint32_t i = 0; i < r->anomaly_count; i++) {
         printf("%s%s", i == 0 ? "    " : ", ", r->anomalies[i]);
         if (r->times[i] > 1) {
@@ -257,6 +259,7 @@ static void put_json(cJSON *files, const struct check_file *file, const struct c
     (void)cJSON_AddStringToObject(row, "type", answer->type);
     (void)cJSON_AddStringToObject(row, "model", answer->model);
     (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(r->verdict));
+    gaps_json(&answer->gaps, row);
     result_json_u64(row, "operations", r->operations);
     result_json_u64(row, "steps", r->steps);
     result_json_u64(row, "wall_ns", wall_ns);
@@ -290,12 +293,26 @@ static enum sim_status refuse_nothing(struct check_answer *answer)
     return SIM_EINVAL;
 }
 
+void check_weigh(struct check_evidence evidence, struct check_answer *answer)
+{
+    if (!evidence.observed || (evidence.tried && !evidence.changed)) {
+        gaps_add(&answer->gaps, GAP_NOTHING_TESTED, "no %s succeeded",
+                 evidence.observed  ? "write"
+                 : evidence.changed ? "read"
+                                    : "operation");
+    }
+}
+
 /* Pick the judge for the file, or report why none applies. */
 static enum sim_status judge(const struct check_file *file, struct check_answer *answer)
 {
     enum sim_status status = SIM_EINVAL;
     for (size_t i = 0; i < sizeof judges / sizeof judges[0]; i++) {
         if (judges[i](file, answer, &status)) {
+            if (answer->result.verdict == SIM_HOLDS && answer->gaps.count > 0) {
+                const bool untested = answer->gaps.items[0].kind == GAP_NOTHING_TESTED;
+                answer->result.verdict = untested ? SIM_VACUOUS : SIM_UNKNOWN;
+            }
             return status == SIM_OK && answer->result.operations == 0 ? refuse_nothing(answer)
                                                                       : status;
         }

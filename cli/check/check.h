@@ -4,6 +4,7 @@
 #define SCENARIOS_CHECK_H
 
 #include "reports/formats/histories.h"
+#include "scenarios/src/run/gaps.h"
 #include "sim/consistency/base/result.h"
 
 struct check_file {
@@ -30,7 +31,18 @@ struct check_answer {
     struct sim_consistency_result result; /* Released by the command. */
     struct check_line *lines;             /* Heap; one for each operation of the witness. */
     struct history_problem problem;       /* Of SIM_EINVAL and SIM_ENOMEM. */
+    struct gaps gaps;                     /* With any, the history does not hold. */
 };
+
+/* What the operations of a history have achieved. */
+struct check_evidence {
+    bool observed; /* One succeeded whose result depends on others. */
+    bool tried;    /* One was to change something, */
+    bool changed;  /* and one did, or a read saw a value. */
+};
+void check_weigh(struct check_evidence evidence, struct check_answer *answer);
+struct sim_txn_history;
+void check_weigh_txns(const struct sim_txn_history *history, struct check_answer *answer);
 
 /* Judge the file. *status is SIM_OK with a complete answer, or SIM_EINVAL or SIM_ENOMEM with a
  * problem. False: this judge does not handle the file, its type or the model. */

@@ -136,6 +136,29 @@ static void judge(const struct jepsen_txns *txns, const struct jepsen_bank *bank
     sim_bank_check(&txns->history, model, budget, result);
 }
 
+/* Two reads with other balances show a transfer, even one that was never acknowledged. */
+static void weigh(const struct sim_txn_history *h, struct check_answer *answer)
+{
+    struct check_evidence evidence = {0};
+    const struct sim_txn *read = NULL;
+    for (const struct sim_txn *t = h->txns; t < h->txns + h->txn_count; t++) {
+        const bool ok = t->outcome == SIM_TXN_OK;
+        if (t->count > 0 && h->operations[t->first].action == SIM_TXN_WRITE) {
+            evidence.tried = true;
+            evidence.changed |= ok;
+        } else if (t->count > 0 && ok) {
+            for (uint32_t i = 0; read && i < t->count && i < read->count; i++) {
+                const struct sim_txn_operation *a = &h->operations[t->first + i];
+                const struct sim_txn_operation *b = &h->operations[read->first + i];
+                evidence.changed |= a->key == b->key && a->element != b->element;
+            }
+            read = t;
+        }
+    }
+    evidence.observed = read != NULL;
+    check_weigh(evidence, answer);
+}
+
 bool check_bank(const struct check_file *file, struct check_answer *answer, enum sim_status *status)
 {
     static struct jepsen_txns txns; /* The history within refers to it. */
@@ -154,6 +177,7 @@ bool check_bank(const struct check_file *file, struct check_answer *answer, enum
                                file->budget.memory_bytes, &answer->problem);
     if (*status == SIM_OK) {
         judge(&txns, &bank, model, &file->budget, &answer->result);
+        weigh(&txns.history, answer);
         *status = show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
     }
     jepsen_txns_release(&txns);

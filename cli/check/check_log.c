@@ -52,6 +52,12 @@ bool check_log(const struct check_file *file, struct check_answer *answer, enum 
         struct sim_log_result result;
         sim_log_check(&log, &options, &file->budget, &result);
         answer->result = result.result;
+        if (txns.strange_line > 0) {
+            gaps_add(&answer->gaps, GAP_NOT_UNDERSTOOD,
+                     "operations with an unknown :f were left out, the first in line %u",
+                     txns.strange_line);
+        }
+        check_weigh_txns(&txns.history, answer);
         *status = show_witness(&txns, &log, answer) ? SIM_OK : SIM_ENOMEM;
     }
     sim_log_release(&log);

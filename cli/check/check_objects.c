@@ -102,6 +102,36 @@ static bool tell_initial(const struct check_file *file, const struct sim_model *
     return other.verdict == SIM_HOLDS;
 }
 
+static bool saw_value(const struct sim_history *h, const struct sim_history_operation *o)
+{
+    if (o->result == SIM_VALUE_UNKNOWN) {
+        return false;
+    }
+    if (o->action == SIM_ACTION_READ &&
+        (h->object == SIM_OBJECT_LIST || h->object == SIM_OBJECT_SET)) {
+        return h->list_starts[o->result + 1] > h->list_starts[o->result];
+    }
+    const struct sim_history_value *value = &h->values[o->result];
+    return o->result > SIM_VALUE_EMPTY && !(h->object == SIM_OBJECT_COUNTER && value->bits == 0);
+}
+
+static void weigh(const struct sim_history *h, struct check_answer *answer)
+{
+    struct check_evidence evidence = {0};
+    for (const struct sim_history_operation *o = h->operations; o < h->operations + h->count; o++) {
+        const bool ok = o->outcome == SIM_OUTCOME_OK;
+        const bool reads = o->action == SIM_ACTION_READ || o->action == SIM_ACTION_HAS ||
+                           o->action == SIM_ACTION_DEQUEUE || o->action == SIM_ACTION_POP;
+        const bool writes = !reads && o->action != SIM_ACTION_CAS_MISSED;
+        const bool blind = writes && o->action != SIM_ACTION_CAS &&
+                           o->action != SIM_ACTION_ACQUIRE && o->action != SIM_ACTION_RELEASE;
+        evidence.observed |= ok && !blind && !(reads && o->result == SIM_VALUE_UNKNOWN);
+        evidence.tried |= writes;
+        evidence.changed |= ok && (writes || (reads && saw_value(h, o)));
+    }
+    check_weigh(evidence, answer);
+}
+
 static enum sim_status judge(const struct check_file *file, const struct sim_model *model,
                              struct check_answer *answer)
 {
@@ -125,6 +155,7 @@ static enum sim_status judge(const struct check_file *file, const struct sim_mod
     if (status == SIM_OK) {
         answer->type = sim_object_names[history.object];
         model->check(&history, &file->budget, &answer->result);
+        weigh(&history, answer);
         if (answer->result.verdict == SIM_VIOLATED &&
             !tell_initial(file, model, &history, &answer->result) &&
             model->number == SIM_CHECK_LINEARIZABLE) {

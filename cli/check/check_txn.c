@@ -20,6 +20,23 @@ static bool show_witness(const struct jepsen_txns *txns, struct check_answer *an
     return answer->lines != NULL;
 }
 
+void check_weigh_txns(const struct sim_txn_history *h, struct check_answer *answer)
+{
+    struct check_evidence evidence = {0};
+    for (const struct sim_txn *t = h->txns; t < h->txns + h->txn_count; t++) {
+        for (uint32_t i = 0; i < t->count; i++) {
+            const struct sim_txn_operation *o = &h->operations[t->first + i];
+            const bool reads = t->outcome == SIM_TXN_OK && o->action == SIM_TXN_READ;
+            const bool is_list = h->keys[o->key].object == SIM_TXN_LIST;
+            evidence.observed |= reads;
+            evidence.tried |= o->action == SIM_TXN_WRITE;
+            evidence.changed |= reads ? (is_list ? o->length > 0 : o->element != SIM_TXN_NONE)
+                                      : t->outcome == SIM_TXN_OK && o->action == SIM_TXN_WRITE;
+        }
+    }
+    check_weigh(evidence, answer);
+}
+
 bool check_txn(const struct check_file *file, struct check_answer *answer, enum sim_status *status)
 {
     static struct jepsen_txns txns; /* The history within refers to it. */
@@ -39,6 +56,7 @@ bool check_txn(const struct check_file *file, struct check_answer *answer, enum 
         struct sim_txn_witness witness;
         sim_txn_check(&txns.history, model, &file->budget, &answer->result, &witness);
         sim_txn_witness_release(&witness);
+        check_weigh_txns(&txns.history, answer);
         *status = show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
     }
     jepsen_txns_release(&txns);

@@ -374,8 +374,9 @@ Test(cli, checks_histories)
     shell("(cat $D/open.edn; echo '{:type :ok, :process 1, :f :read, :value') > $D/cut.edn");
     shell("head -c 3000 \"$FALLACY\" > $D/junk.bin");
     shell(": > $D/empty.log");
-    EXPECT_EXIT(0, "check $D/open.edn $D/good.edn",
+    EXPECT_EXIT(0, "check $D/good.edn $D/good.edn",
                 "linearizable                 2       2         0");
+    EXPECT_EXIT(1, "check $D/open.edn", "vacuous", "Not tested: no read succeeded.");
     EXPECT_EXIT(2, "check $D/empty.log", "there is nothing to check");
     EXPECT_EXIT(1, "check $D/bad.edn", "a read returned a value that was never written",
                 "lines 3-4          process 1: read = 2");
@@ -402,6 +403,7 @@ Test(cli, checks_banks)
     shell("for r in 'good {0 5, 1 25}' 'half {0 5, 1 20}' 'nil {0 5, 1 nil}' 'wrong {0 4, 1 26}'; "
           "do (cat $D/bank.txt; printf \"0\\t:ok\\t:read\\t${r#* }\\n\") >$D/${r%% *}.txt; done");
     EXPECT_EXIT(0, "check $D/good.txt", "holds");
+    EXPECT_EXIT(1, "check $D/bank.txt", "vacuous", "Not tested: no write succeeded.");
     EXPECT_EXIT(0, "check $D/good.txt --model strict-serializable");
     EXPECT_EXIT(1, "check $D/half.txt", "wrong-total: two reads saw different totals, 30 and 25",
                 "lines 1-2          process 0: read {0 10, 1 20}, total 30",
@@ -415,6 +417,25 @@ Test(cli, checks_banks)
 }
 
 /* Two reads disagree on which of two writes came first, as Jepsen's test for that writes it. */
+Test(cli, calls_a_history_without_a_success_vacuous)
+{
+    static const char *const operations[] = {":write 1", ":add 1", ":enqueue 1",
+                                             ":txn [[:append 1 1]]", ":send [[:send 1 1]]"};
+    for (size_t i = 0; i < sizeof operations / sizeof *operations; i++) {
+        char text[200];
+        (void)snprintf(text, sizeof text, "printf '0 :invoke %s\\n0 :fail %s\\n' >$D/h.txt",
+                       operations[i], operations[i]);
+        shell(text);
+        EXPECT_EXIT(1, "check $D/h.txt", "vacuous", "Not tested: no operation succeeded.");
+        EXPECT_EXIT(1, "check $D/h.txt --json", "nothing_tested");
+    }
+    shell("printf '0 :invoke :send [[:send 1 1]]\\n0 :ok :send [[:send 1 [0 1]]]\\n0 :invoke :poll "
+          "[[:poll]]\\n0 :ok :poll [[:poll {1 [[0 1]]}]]\\n' >$D/h.txt");
+    EXPECT_EXIT(0, "check $D/h.txt", "holds");
+    shell("printf '0 :invoke :peek nil\\n0 :ok :peek 5\\n' >>$D/h.txt");
+    EXPECT_EXIT(1, "check $D/h.txt", "unknown :f");
+}
+
 Test(cli, checks_long_forks)
 {
     shell("(for k in 1 2; do printf \"$k\\t:invoke\\t:write\\t[[:w $k 1]]\\n"
@@ -449,14 +470,17 @@ Test(cli, suggests_an_initial_value)
 Test(cli, checks_what_jepsen_stores)
 {
     shell("mkdir -p $D/store/etcd/1/independent/7 $D/store/etcd/2 && cd $D/store/etcd && "
-          "printf '0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n' | "
+          "printf '0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n"
+          "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t1\n' | "
           "tee 1/history.txt 2/history.txt >1/independent/7/history.txt && "
-          "printf '{:type :invoke, :process 0, :f :write, :value 1}\n' >1/history.edn && "
+          "printf '{:type :invoke, :process 0, :f :write, :value 1}\n"
+          "{:type :invoke, :process 1, :f :read, :value nil}\n"
+          "{:type :ok, :process 1, :f :read, :value 1}\n' >1/history.edn && "
           "echo '{:valid? true}' | tee 1/results.edn >2/results.edn && "
           "echo '12:00:00 INFO no history' >1/jepsen.log && ln -s 2 latest");
     EXPECT_EXIT(0, "check $D/store", "/1/history.edn ", "/2/history.txt ",
                 "linearizable                 2       2         0");
-    EXPECT_EXIT(0, "check $D/store/etcd/latest", "latest/history.txt ", "1 operations");
+    EXPECT_EXIT(0, "check $D/store/etcd/latest", "latest/history.txt ", "2 operations");
 }
 
 /* A run's history can be exported in Jepsen's format and read back, with keys that are initially

@@ -43,7 +43,9 @@ Test(cli_json, an_error_is_an_object)
 Test(cli_json, a_refused_history_has_a_row)
 {
     shell("printf '{:type :invoke, :process 0, :f :write, :value 1}\\n"
-          "{:type :ok, :process 0, :f :write, :value 1}\\n' >$D/good.edn; echo '{' >$D/bad.edn");
+          "{:type :ok, :process 0, :f :write, :value 1}\\n"
+          "{:type :invoke, :process 0, :f :read, :value nil}\\n"
+          "{:type :ok, :process 0, :f :read, :value 1}\\n' >$D/good.edn; echo '{' >$D/bad.edn");
     cr_expect_eq(script("check $D/bad.edn $D/good.edn --json"), 2);
     EXPECT_SAYS("bad.edn\",\n\t\t\t\"error\":\t\"");
     EXPECT_SAYS("\"verdict\":\t\"holds\"");
@@ -99,10 +101,12 @@ Test(cli_json, expected_failures_are_no_failures)
 Test(cli_json, pipes_are_read)
 {
     shell("printf '{:type :invoke, :process 0, :f :write, :value 1}\\n"
-          "{:type :ok, :process 0, :f :write, :value 1}\\n' >$D/a.edn; mkfifo $D/pipe");
-    shell("cat $D/a.edn | \"$FALLACY\" check - | grep -q 'holds .* 1 operations'");
-    shell("\"$FALLACY\" check - <$D/a.edn | grep -q 'holds .* 1 operations'");
-    shell("cat $D/a.edn >$D/pipe & \"$FALLACY\" check $D/pipe | grep -q 'holds .* 1 operations'");
+          "{:type :ok, :process 0, :f :write, :value 1}\\n"
+          "{:type :invoke, :process 0, :f :read, :value nil}\\n"
+          "{:type :ok, :process 0, :f :read, :value 1}\\n' >$D/a.edn; mkfifo $D/pipe");
+    shell("cat $D/a.edn | \"$FALLACY\" check - | grep -q 'holds .* 2 operations'");
+    shell("\"$FALLACY\" check - <$D/a.edn | grep -q 'holds .* 2 operations'");
+    shell("cat $D/a.edn >$D/pipe & \"$FALLACY\" check $D/pipe | grep -q 'holds .* 2 operations'");
     shell("yes \"$(cat $D/a.edn)\" | head -n 18000 | \"$FALLACY\" check - | "
           "grep -q 'holds .* 9000 operations'");
     shell("\"$FALLACY\" run - --set duration=3s <" GOOD " | grep -q 'Every expectation was met'");

@@ -181,6 +181,11 @@ static bool take(struct jepsen_reader *r, uint32_t txn, struct jepsen_event *eve
         return jepsen_no_memory(r);
     }
     if (kind == SIM_LOG_OTHER) {
+        const bool known = edn_keyword_is(&event->f, "crash") ||
+                           edn_keyword_is(&event->f, "debug-topic-partitions");
+        if (!known && r->txns->strange_line == 0) {
+            r->txns->strange_line = event->line;
+        }
         return true;
     }
     if (edn->length == 0) {

@@ -34,6 +34,7 @@ struct jepsen_txns {
     struct jepsen_lines *lines; /* Of each transaction. */
     size_t line_capacity;
     struct jepsen_names names;
+    uint32_t strange_line; /* Of the first operation that was not understood; 0: none. */
 };
 
 /* Reads a text, which must outlive `txns`, which must stay where it is; the history and everything
