@@ -109,7 +109,8 @@ static bool saw_value(const struct sim_history *h, const struct sim_history_oper
     }
     if (o->action == SIM_ACTION_READ &&
         (h->object == SIM_OBJECT_LIST || h->object == SIM_OBJECT_SET)) {
-        return h->list_starts[o->result + 1] > h->list_starts[o->result];
+        return o->result < h->list_count &&
+               h->list_starts[o->result + 1] > h->list_starts[o->result];
     }
     const struct sim_history_value *value = &h->values[o->result];
     return o->result > SIM_VALUE_EMPTY && !(h->object == SIM_OBJECT_COUNTER && value->bits == 0);

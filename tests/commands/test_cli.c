@@ -436,6 +436,25 @@ Test(cli, calls_a_history_without_a_success_vacuous)
     EXPECT_EXIT(1, "check $D/h.txt", "unknown :f");
 }
 
+/* A write that was never acknowledged counts if a read has seen it. */
+Test(cli, takes_a_seen_write_as_evidence)
+{
+    static const char *const histories[][4] = {
+        {":add 1", ":read", "#{}", "#{1}"},
+        {":add 1", ":read", "0", "1"},
+        {":txn [[:append 1 1]]", ":txn", "[[:r 1 []]]", "[[:r 1 [1]]]"}};
+    for (size_t i = 0; i < 2 * sizeof histories / sizeof *histories; i++) {
+        const char *const *h = histories[i / 2];
+        char text[300];
+        (void)snprintf(
+            text, sizeof text,
+            "printf '0 :invoke %s\\n0 :info %s\\n1 :invoke %s %s\\n1 :ok %s %s\\n' >$D/h.txt", h[0],
+            h[0], h[1], h[2][0] == '[' ? "[[:r 1 nil]]" : "nil", h[1], h[2 + i % 2]);
+        shell(text);
+        EXPECT_EXIT(i % 2 ? 0 : 1, "check $D/h.txt", i % 2 ? "holds" : "no write succeeded");
+    }
+}
+
 Test(cli, checks_long_forks)
 {
     shell("(for k in 1 2; do printf \"$k\\t:invoke\\t:write\\t[[:w $k 1]]\\n"
