@@ -75,7 +75,7 @@ const struct command commands[] = {
      LINES("`hunt` and `shrink --test` write such tests. Each file names its own seeds, and a folder "
             "stands for its .json files.",
         "The exit code is 1 if a test fails, or no longer reaches the situation that it tests."),
-     NULL, command_sweep, true},
+     NULL, command_sweep},
     {running, "sweep", "SCENARIO --seeds A..B [OPTION]...",
      "Runs many seeds in parallel, and groups the failures by check.",
      OPTIONS({"seeds", "A..B", "the first and the last seed"},
