@@ -141,7 +141,8 @@ static void weigh(const struct sim_txn_history *h, struct check_answer *answer)
 {
     struct check_evidence evidence = {0};
     const struct sim_txn *read = NULL;
-    for (const struct sim_txn *t = h->txns; t < h->txns + h->txn_count; t++) {
+    for (size_t n = 0; n < h->txn_count; n++) {
+        const struct sim_txn *t = &h->txns[n];
         const bool ok = t->outcome == SIM_TXN_OK;
         if (t->count > 0 && h->operations[t->first].action == SIM_TXN_WRITE) {
             evidence.tried = true;

@@ -119,7 +119,8 @@ static bool saw_value(const struct sim_history *h, const struct sim_history_oper
 static void weigh(const struct sim_history *h, struct check_answer *answer)
 {
     struct check_evidence evidence = {0};
-    for (const struct sim_history_operation *o = h->operations; o < h->operations + h->count; o++) {
+    for (size_t i = 0; i < h->count; i++) {
+        const struct sim_history_operation *o = &h->operations[i];
         const bool ok = o->outcome == SIM_OUTCOME_OK;
         const bool reads = o->action == SIM_ACTION_READ || o->action == SIM_ACTION_HAS ||
                            o->action == SIM_ACTION_DEQUEUE || o->action == SIM_ACTION_POP;

@@ -23,7 +23,8 @@ static bool show_witness(const struct jepsen_txns *txns, struct check_answer *an
 void check_weigh_txns(const struct sim_txn_history *h, struct check_answer *answer)
 {
     struct check_evidence evidence = {0};
-    for (const struct sim_txn *t = h->txns; t < h->txns + h->txn_count; t++) {
+    for (size_t n = 0; n < h->txn_count; n++) {
+        const struct sim_txn *t = &h->txns[n];
         for (uint32_t i = 0; i < t->count; i++) {
             const struct sim_txn_operation *o = &h->operations[t->first + i];
             const bool reads = t->outcome == SIM_TXN_OK && o->action == SIM_TXN_READ;
