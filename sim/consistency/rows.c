@@ -66,7 +66,7 @@ static uint32_t result_of(struct builder *b, const struct sim_history_row *row, 
         }
         list = b->no_memory ? SIM_HISTORY_NOTHING : sim_history_list(b->history, items, count);
     }
-    sim_scratch_release(&b->history->scratch, items, count, sizeof *items);
+    sim_scratch_release(&b->history->scratch, items);
     b->no_memory |= list == SIM_HISTORY_NOTHING;
     return list;
 }
@@ -126,14 +126,14 @@ enum sim_status sim_history_from_rows(struct sim_history *history, enum sim_obje
 {
     const struct sim_history_row *rows = given->rows;
     const size_t count = given->count;
-    struct sim_scratch *scratch = &history->scratch;
+    struct sim_scratch scratch = {.parent = &history->scratch};
     struct builder b = {.history = history, .object = object, .rows = rows};
     struct sim_rows_order order;
     history->object = object;
-    b.no_memory = sim_rows_order(scratch, rows, count, &order) != SIM_OK;
+    b.no_memory = sim_rows_order(&scratch, rows, count, &order) != SIM_OK;
     b.next_process = order.sessions;
-    b.opened = sim_scratch_alloc(scratch, count, sizeof *b.opened);
-    b.processes = sim_scratch_alloc(scratch, order.sessions, sizeof *b.processes);
+    b.opened = sim_scratch_alloc(&scratch, count, sizeof *b.opened);
+    b.processes = sim_scratch_alloc(&scratch, order.sessions, sizeof *b.processes);
     b.no_memory |= !b.opened || !b.processes;
     for (size_t client = 0; client < order.sessions && !b.no_memory; client++) {
         b.processes[client] = client;
@@ -146,9 +146,7 @@ enum sim_status sim_history_from_rows(struct sim_history *history, enum sim_obje
             end(&b, at);
         }
     }
-    sim_scratch_release(scratch, b.opened, count, sizeof *b.opened);
-    sim_scratch_release(scratch, b.processes, order.sessions, sizeof *b.processes);
-    sim_rows_order_release(scratch, &order);
+    sim_scratch_release_all(&scratch);
     return b.no_memory ? SIM_ENOMEM : SIM_OK;
 }
 

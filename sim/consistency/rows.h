@@ -63,9 +63,4 @@ void sim_check_log_rows(const struct sim_rows *rows, const struct sim_budget *bu
                         struct sim_rows_result *result);
 void sim_rows_result_release(struct sim_rows_result *result);
 
-/* All rows as a history of transactions over lists and registers together: transaction i is row
- * i, a session is a process. `history` is initialised and empty. Errors: SIM_ENOMEM. */
-SIM_NODISCARD enum sim_status sim_txn_history_from_rows(struct sim_txn_history *history,
-                                                        const struct sim_rows *rows);
-
 #endif

@@ -10,17 +10,15 @@
 struct sim_rows_order {
     uint64_t *events;
     size_t count;    /* At most twice as many as rows. */
-    size_t capacity; /* The size for releasing events[]. */
     size_t sessions; /* All clients are below this. */
 };
 
 /* Ordered by the numbers of their records; rows must be in the order in which they began (asserts).
  * An operation that a session gave up ends where the session begins its next row, or never if it
- * was the last. Errors: SIM_ENOMEM. Release with sim_rows_order_release() in any case. */
+ * was the last. Errors: SIM_ENOMEM. The events are a block of the scratch. */
 SIM_NODISCARD enum sim_status sim_rows_order(struct sim_scratch *scratch,
                                              const struct sim_history_row *rows, size_t count,
                                              struct sim_rows_order *order);
-void sim_rows_order_release(struct sim_scratch *scratch, struct sim_rows_order *order);
 
 /* ---- rows_words.c --------------------------------------------------------------------------- */
 

@@ -84,8 +84,7 @@ enum sim_status sim_rows_order(struct sim_scratch *scratch, const struct sim_his
     if (count >= UINT32_MAX / 2) {
         return SIM_ENOMEM;
     }
-    order->capacity = 2 * count;
-    order->events = sim_scratch_alloc(scratch, order->capacity, sizeof *order->events);
+    order->events = sim_scratch_alloc(scratch, 2 * count, sizeof *order->events);
     struct builder b = {.rows = rows, .order = order};
     struct ending *endings = sim_scratch_alloc(scratch, count, sizeof *endings);
     b.sessions = sim_scratch_alloc(scratch, order->sessions, sizeof *b.sessions);
@@ -93,13 +92,7 @@ enum sim_status sim_rows_order(struct sim_scratch *scratch, const struct sim_his
     if (fine) {
         build(&b, count, endings);
     }
-    sim_scratch_release(scratch, endings, count, sizeof *endings);
-    sim_scratch_release(scratch, b.sessions, order->sessions, sizeof *b.sessions);
+    sim_scratch_release(scratch, endings);
+    sim_scratch_release(scratch, b.sessions);
     return fine ? SIM_OK : SIM_ENOMEM;
-}
-
-void sim_rows_order_release(struct sim_scratch *scratch, struct sim_rows_order *order)
-{
-    sim_scratch_release(scratch, order->events, order->capacity, sizeof *order->events);
-    *order = (struct sim_rows_order){0};
 }

@@ -112,14 +112,8 @@ static enum sim_status add_rows(struct sim_txn_history *history, struct sim_log 
     if (status == SIM_OK) {
         status = add_events(history, log, rows, count, &order);
     }
-    sim_rows_order_release(&history->scratch, &order);
+    sim_scratch_release(&history->scratch, order.events);
     return status;
-}
-
-enum sim_status sim_txn_history_from_rows(struct sim_txn_history *history,
-                                          const struct sim_rows *given)
-{
-    return add_rows(history, NULL, given);
 }
 
 /* Describe the transactions of the contradiction. */
@@ -164,7 +158,7 @@ void sim_rows_judge_txns(uint32_t isolation, const struct sim_rows *rows,
     struct sim_txn_witness witness;
     struct sim_consistency_result found = no_memory;
     sim_txn_history_init(&history, SIM_TXN_LIST, budget->memory_bytes);
-    if (sim_txn_history_from_rows(&history, rows) == SIM_OK) {
+    if (add_rows(&history, NULL, rows) == SIM_OK) {
         for (uint32_t i = 0; i < history.operation_count; i++) {
             result->exercised += history.operations[i].action == SIM_TXN_READ;
         }

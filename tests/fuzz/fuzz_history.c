@@ -97,9 +97,7 @@ static uint32_t check_model(const struct sim_txn_history *history, uint32_t mode
     char text[100];
     sim_txn_check(history, model, &budget, &result, &witness);
     require_result(&result, history->txn_count);
-    for (uint32_t i = 0; i < witness.step_count; i++) {
-        sim_txn_step_words(history, &witness.steps[i], text, sizeof text);
-    }
+    sim_txn_witness_words(history, &witness, text, sizeof text);
     for (uint32_t i = 0; i < result.witness_count; i++) {
         sim_txn_words(history, result.witness[i], text, sizeof text);
     }

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* Numbers from here on stand for names. */
 #define NAMES_FROM (UINT64_C(1) << 63)
@@ -19,24 +18,14 @@ static bool more_slots(struct jepsen_names *n, struct sim_scratch *scratch)
     if (n->count < n->slot_count / 2) {
         return true;
     }
-    const uint32_t larger = n->slot_count ? n->slot_count * 2 : 64;
-    uint32_t *fresh =
-        n->count < NAMES_MAX ? sim_scratch_alloc(scratch, larger, sizeof *fresh) : NULL;
-    if (!fresh) {
+    if (n->count >= NAMES_MAX || !sim_slots_double(scratch, &n->slots, &n->slot_count, 64)) {
         return false;
     }
     for (uint32_t i = 0; i < n->count; i++) {
         const struct jepsen_name *name = &n->names[i];
-        uint32_t slot =
-            (uint32_t)sim_hash_bytes(n->bytes + name->offset, name->length) & (larger - 1);
-        while (fresh[slot]) {
-            slot = (slot + 1) & (larger - 1);
-        }
-        fresh[slot] = i + 1;
+        sim_slots_put(n->slots, n->slot_count,
+                      sim_hash_bytes(n->bytes + name->offset, name->length), i + 1);
     }
-    sim_scratch_release(scratch, n->slots, n->slot_count, sizeof *n->slots);
-    n->slots = fresh;
-    n->slot_count = larger;
     return true;
 }
 
@@ -104,11 +93,4 @@ void jepsen_name_show(const struct jepsen_names *n, uint64_t number, char *text,
     } else {
         (void)snprintf(text, size_bytes, "%" PRId64, (int64_t)number);
     }
-}
-
-void jepsen_names_release(struct jepsen_names *names)
-{
-    free(names->names);
-    free(names->slots);
-    *names = (struct jepsen_names){0};
 }

@@ -14,8 +14,8 @@ struct jepsen_names {
     const char *bytes; /* Borrowed: names are shown from it. */
     struct jepsen_name *names;
     uint32_t *slots; /* Open addressing: a name's number plus 1, or 0. */
-    uint32_t count, slot_count;
-    size_t capacity;
+    uint32_t count;
+    size_t slot_count, capacity;
 };
 
 /* The token is one that has a number. */
@@ -29,7 +29,5 @@ SIM_NODISCARD bool jepsen_name_number(struct jepsen_names *names, struct sim_scr
 /* As it was written, cut after 40 bytes. */
 void jepsen_name_show(const struct jepsen_names *names, uint64_t number, char *text,
                       size_t size_bytes);
-
-void jepsen_names_release(struct jepsen_names *names);
 
 #endif

@@ -434,7 +434,7 @@ enum sim_status jepsen_object_read(const char *bytes, size_t size_bytes, uint32_
     if (r.pairing.status == SIM_OK && problem->reason[0]) {
         r.pairing.status = SIM_EINVAL;
     }
-    sim_scratch_release(&history->scratch, r.list, r.list_capacity, sizeof *r.list);
-    sim_scratch_release(&history->scratch, r.text, r.text_capacity, 1);
+    sim_scratch_release(&history->scratch, r.list);
+    sim_scratch_release(&history->scratch, r.text);
     return r.pairing.status;
 }

@@ -81,7 +81,7 @@ static bool more_slots(struct jepsen_reader *r)
         }
     }
     if (fresh) {
-        sim_scratch_release(scratch, r->slots, r->slot_count, sizeof *r->slots);
+        sim_scratch_release(scratch, r->slots);
         r->slots = fresh;
         r->slot_count = larger;
     }
@@ -205,6 +205,6 @@ enum sim_status jepsen_reader_run(struct jepsen_reader *r, const char *bytes, si
     if (!problem->reason[0]) {
         (void)take_open(r, &event);
     }
-    sim_scratch_release(&r->txns->history.scratch, r->slots, r->slot_count, sizeof *r->slots);
+    sim_scratch_release(&r->txns->history.scratch, r->slots);
     return r->no_memory ? SIM_ENOMEM : problem->reason[0] ? SIM_EINVAL : SIM_OK;
 }

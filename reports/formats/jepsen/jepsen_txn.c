@@ -194,14 +194,12 @@ enum sim_status jepsen_txns_read(struct jepsen_txns *txns, const char *bytes, si
         .txns = txns, .take = take_txn, .accept = accept_txn, .context = &lists};
     jepsen_txns_begin(txns, SIM_TXN_LIST, bytes, memory_bytes);
     const enum sim_status status = jepsen_reader_run(&reader, bytes, size_bytes, problem);
-    sim_scratch_release(&txns->history.scratch, lists.items, lists.capacity, sizeof *lists.items);
+    sim_scratch_release(&txns->history.scratch, lists.items);
     return status;
 }
 
 void jepsen_txns_release(struct jepsen_txns *txns)
 {
     sim_txn_history_release(&txns->history);
-    free(txns->lines);
-    jepsen_names_release(&txns->names);
     memset(txns, 0, sizeof *txns);
 }

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 const char *const sim_object_names[SIM_OBJECT_COUNT] = {
     "register", "kv", "list", "set", "queue", "stack", "counter", "lock",
@@ -36,24 +35,14 @@ enum sim_status sim_history_init(struct sim_history *history, size_t memory_byte
 
 void sim_history_release(struct sim_history *history)
 {
-    free(history->operations);
-    free(history->values);
-    free(history->bytes);
-    free(history->items);
-    free(history->list_starts);
-    free(history->processes);
-    free(history->open);
-    free(history->value_slots);
-    free(history->process_slots);
+    sim_scratch_release_all(&history->scratch);
     *history = (struct sim_history){0};
 }
 
 /* ---- Interning ----------------------------------------------------------------------------- */
 
-static uint64_t value_hash(const struct sim_history *history, const struct sim_history_value *value,
-                           const char *text)
+static uint64_t value_hash(const struct sim_history_value *value, const char *text)
 {
-    (void)history;
     const uint64_t h = value->type == SIM_VALUE_IS_INTEGER
                            ? sim_mix64(value->bits)
                            : sim_hash_bytes(text, value->size_bytes);
@@ -80,32 +69,10 @@ static bool value_equal(const struct sim_history *history, uint32_t number,
                : memcmp(value_text(history, v), text, value->size_bytes) == 0;
 }
 
-/* Twice as many slots, all empty; the caller fills them again. */
-static bool slots_double(struct sim_scratch *scratch, uint32_t **slots, size_t *count)
-{
-    const size_t wanted = *count ? 2 * *count : 64;
-    uint32_t *new = sim_scratch_alloc(scratch, wanted, sizeof *new);
-    if (!new) {
-        return false;
-    }
-    sim_scratch_release(scratch, *slots, *count, sizeof **slots);
-    *slots = new;
-    *count = wanted;
-    return true;
-}
-
-static size_t slot_free(const uint32_t *slots, size_t count, uint64_t hash)
-{
-    size_t slot = (size_t)hash & (count - 1);
-    while (slots[slot]) {
-        slot = (slot + 1) & (count - 1);
-    }
-    return slot;
-}
-
 static bool values_rehash(struct sim_history *history)
 {
-    if (!slots_double(&history->scratch, &history->value_slots, &history->value_slot_count)) {
+    if (!sim_slots_double(&history->scratch, &history->value_slots, &history->value_slot_count,
+                          64)) {
         return false;
     }
     for (size_t i = 0; i < history->value_count; i++) {
@@ -113,9 +80,8 @@ static bool values_rehash(struct sim_history *history)
         if (v->type == SIM_VALUE_IS_NIL) {
             continue; /* Is found without a slot. */
         }
-        const uint64_t hash = value_hash(history, v, value_text(history, v));
-        history->value_slots[slot_free(history->value_slots, history->value_slot_count, hash)] =
-            (uint32_t)i + 1;
+        const uint64_t hash = value_hash(v, value_text(history, v));
+        sim_slots_put(history->value_slots, history->value_slot_count, hash, (uint32_t)i + 1);
     }
     return true;
 }
@@ -127,7 +93,7 @@ static uint32_t intern(struct sim_history *history, struct sim_history_value val
         return SIM_HISTORY_NOTHING;
     }
     const size_t mask = history->value_slot_count - 1;
-    size_t slot = (size_t)value_hash(history, &value, text) & mask;
+    size_t slot = (size_t)value_hash(&value, text) & mask;
     for (; history->value_slots[slot]; slot = (slot + 1) & mask) {
         const uint32_t number = history->value_slots[slot] - 1;
         if (value_equal(history, number, &value, text)) {
@@ -203,13 +169,13 @@ uint32_t sim_history_list(struct sim_history *history, const uint32_t *items, si
 
 static bool processes_rehash(struct sim_history *history)
 {
-    if (!slots_double(&history->scratch, &history->process_slots, &history->process_slot_count)) {
+    if (!sim_slots_double(&history->scratch, &history->process_slots, &history->process_slot_count,
+                          64)) {
         return false;
     }
     for (size_t i = 0; i < history->process_count; i++) {
-        const size_t slot = slot_free(history->process_slots, history->process_slot_count,
-                                      sim_mix64(history->processes[i]));
-        history->process_slots[slot] = (uint32_t)i + 1;
+        sim_slots_put(history->process_slots, history->process_slot_count,
+                      sim_mix64(history->processes[i]), (uint32_t)i + 1);
     }
     return true;
 }

@@ -36,28 +36,6 @@ enum sim_status sim_machine_init(struct sim_machine *machine, const struct sim_h
     return SIM_OK;
 }
 
-void sim_machine_release(struct sim_machine *machine)
-{
-    struct sim_scratch *s = machine->scratch;
-    if (!s) {
-        return;
-    }
-    sim_scratch_release(s, machine->nodes, machine->node_capacity, sizeof *machine->nodes);
-    sim_scratch_release(s, machine->node_slots, machine->node_slot_count,
-                        sizeof *machine->node_slots);
-    sim_scratch_release(s, machine->words, machine->word_capacity, sizeof *machine->words);
-    sim_scratch_release(s, machine->tuple_starts, machine->tuple_capacity,
-                        sizeof *machine->tuple_starts);
-    sim_scratch_release(s, machine->tuple_slots, machine->tuple_slot_count,
-                        sizeof *machine->tuple_slots);
-    sim_scratch_release(s, machine->memo_keys, machine->memo_slot_count,
-                        sizeof *machine->memo_keys);
-    sim_scratch_release(s, machine->memo_states, machine->memo_slot_count,
-                        sizeof *machine->memo_states);
-    sim_scratch_release(s, machine->array, machine->array_capacity, sizeof *machine->array);
-    *machine = (struct sim_machine){0};
-}
-
 /* ---- Moves ----------------------------------------------------------------------------------- */
 
 /* A copy of a state's array with room for one more element; NULL without memory. */
@@ -82,7 +60,7 @@ static uint32_t move_set(struct sim_machine *m, uint32_t state, uint32_t action,
     if (!items) {
         return SIM_STATE_NO_MEMORY;
     }
-    const size_t at = sim_machine_lower_bound(items, count, value);
+    const size_t at = sim_count_below32(items, count, value);
     const bool there = at < count && items[at] == value;
     if (there == (action == SIM_ACTION_ADD)) {
         return state;
@@ -159,8 +137,8 @@ static bool memo_rehash(struct sim_machine *m)
     uint64_t *keys = sim_scratch_alloc(m->scratch, wanted, sizeof *keys);
     uint32_t *states = sim_scratch_alloc(m->scratch, wanted, sizeof *states);
     if (!keys || !states) {
-        sim_scratch_release(m->scratch, keys, wanted, sizeof *keys);
-        sim_scratch_release(m->scratch, states, wanted, sizeof *states);
+        sim_scratch_release(m->scratch, keys);
+        sim_scratch_release(m->scratch, states);
         return false;
     }
     for (size_t i = 0; i < m->memo_slot_count; i++) {
@@ -173,8 +151,8 @@ static bool memo_rehash(struct sim_machine *m)
             states[slot] = m->memo_states[i];
         }
     }
-    sim_scratch_release(m->scratch, m->memo_keys, m->memo_slot_count, sizeof *keys);
-    sim_scratch_release(m->scratch, m->memo_states, m->memo_slot_count, sizeof *states);
+    sim_scratch_release(m->scratch, m->memo_keys);
+    sim_scratch_release(m->scratch, m->memo_states);
     m->memo_keys = keys;
     m->memo_states = states;
     m->memo_slot_count = wanted;
@@ -254,7 +232,7 @@ static uint32_t list_state(struct sim_machine *m, uint32_t list)
         }
         state = sim_machine_tuple(m, m->array, count);
     }
-    sim_scratch_release(m->scratch, keys, 2 * count, sizeof *keys);
+    sim_scratch_release(m->scratch, keys);
     return state;
 }
 

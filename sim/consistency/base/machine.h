@@ -89,12 +89,11 @@ struct sim_machine {
     size_t array_capacity;
 };
 
-/* A machine for the history's object; both arguments are borrowed. Errors: SIM_ENOMEM. It may be
- * released after any failure. */
+/* A machine for the history's object; both arguments are borrowed. Its memory is the scratch's.
+ * Errors: SIM_ENOMEM. */
 SIM_NODISCARD enum sim_status sim_machine_init(struct sim_machine *machine,
                                                const struct sim_history *history,
                                                struct sim_scratch *scratch);
-void sim_machine_release(struct sim_machine *machine);
 
 /* The state before any operation; SIM_STATE_NO_MEMORY. */
 uint32_t sim_machine_initial(struct sim_machine *machine);

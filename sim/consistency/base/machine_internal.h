@@ -16,7 +16,5 @@ void sim_machine_freeze(struct sim_machine *machine);
 /* The number of an array; `words` must not point into the machine's own words. */
 uint32_t sim_machine_tuple(struct sim_machine *machine, const uint32_t *words, size_t count);
 uint32_t sim_machine_tuple_u64(struct sim_machine *machine, uint64_t number);
-/* Where in an ascending array `value` is or belongs. */
-size_t sim_machine_lower_bound(const uint32_t *items, size_t count, uint32_t value);
 
 #endif

@@ -21,13 +21,11 @@ static bool nodes_rehash(struct sim_machine *m)
     for (size_t i = 0; i < m->node_slot_count; i++) {
         const uint32_t node = m->node_slots[i];
         if (node) {
-            size_t slot = (size_t)node_hash(m->nodes[node].parent, m->nodes[node].symbol);
-            for (slot &= wanted - 1; slots[slot]; slot = (slot + 1) & (wanted - 1)) {
-            }
-            slots[slot] = node;
+            sim_slots_put(slots, wanted, node_hash(m->nodes[node].parent, m->nodes[node].symbol),
+                          node);
         }
     }
-    sim_scratch_release(m->scratch, m->node_slots, m->node_slot_count, sizeof *m->node_slots);
+    sim_scratch_release(m->scratch, m->node_slots);
     m->node_slots = slots;
     m->node_slot_count = wanted;
     return true;
@@ -140,21 +138,14 @@ static uint64_t words_hash(const uint32_t *words, size_t count)
 
 static bool tuples_rehash(struct sim_machine *m)
 {
-    const size_t wanted = m->tuple_slot_count ? 2 * m->tuple_slot_count : 64;
-    uint32_t *slots = sim_scratch_alloc(m->scratch, wanted, sizeof *slots);
-    if (!slots) {
+    if (!sim_slots_double(m->scratch, &m->tuple_slots, &m->tuple_slot_count, 64)) {
         return false;
     }
-    for (size_t i = 0; i < m->tuple_count; i++) {
+    for (uint32_t i = 0; i < m->tuple_count; i++) {
         const size_t start = m->tuple_starts[i];
-        size_t slot = (size_t)words_hash(m->words + start, m->tuple_starts[i + 1] - start);
-        for (slot &= wanted - 1; slots[slot]; slot = (slot + 1) & (wanted - 1)) {
-        }
-        slots[slot] = (uint32_t)i + 1;
+        const uint64_t hash = words_hash(m->words + start, m->tuple_starts[i + 1] - start);
+        sim_slots_put(m->tuple_slots, m->tuple_slot_count, hash, i + 1);
     }
-    sim_scratch_release(m->scratch, m->tuple_slots, m->tuple_slot_count, sizeof *m->tuple_slots);
-    m->tuple_slots = slots;
-    m->tuple_slot_count = wanted;
     return true;
 }
 
@@ -194,24 +185,10 @@ uint32_t sim_machine_tuple_u64(struct sim_machine *m, uint64_t number)
     return sim_machine_tuple(m, (uint32_t[]){(uint32_t)number, (uint32_t)(number >> 32)}, 2);
 }
 
-size_t sim_machine_lower_bound(const uint32_t *items, size_t count, uint32_t value)
-{
-    size_t low = 0;
-    while (low < count) {
-        const size_t middle = low + (count - low) / 2;
-        if (items[middle] < value) {
-            low = middle + 1;
-        } else {
-            count = middle;
-        }
-    }
-    return low;
-}
-
 bool sim_machine_has(const struct sim_machine *m, uint32_t state, uint32_t value)
 {
     const uint32_t *items = m->words + m->tuple_starts[state];
     const size_t count = m->tuple_starts[state + 1] - m->tuple_starts[state];
-    const size_t at = sim_machine_lower_bound(items, count, value);
+    const size_t at = sim_count_below32(items, count, value);
     return at < count && items[at] == value;
 }

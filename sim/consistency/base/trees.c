@@ -1,20 +1,11 @@
 #include "sim/consistency/base/trees.h"
 
-static uint32_t power_of_two(uint32_t count)
-{
-    uint32_t size = 1;
-    while (size < count) {
-        size *= 2;
-    }
-    return size;
-}
-
 /* ---- Tournament ---- */
 
 enum sim_status sim_tournament_init(struct sim_tournament *t, struct sim_scratch *scratch,
                                     uint32_t count)
 {
-    t->size = power_of_two(count);
+    t->size = (uint32_t)sim_power_of_two(count, 1);
     t->values = sim_scratch_alloc(scratch, t->size, sizeof *t->values);
     t->winners = sim_scratch_alloc(scratch, 2 * (size_t)t->size, sizeof *t->winners);
     if (!t->values || !t->winners) {
@@ -32,8 +23,8 @@ enum sim_status sim_tournament_init(struct sim_tournament *t, struct sim_scratch
 
 void sim_tournament_release(struct sim_tournament *t, struct sim_scratch *scratch)
 {
-    sim_scratch_release(scratch, t->values, t->size, sizeof *t->values);
-    sim_scratch_release(scratch, t->winners, 2 * (size_t)t->size, sizeof *t->winners);
+    sim_scratch_release(scratch, t->values);
+    sim_scratch_release(scratch, t->winners);
     *t = (struct sim_tournament){0};
 }
 
@@ -71,7 +62,7 @@ uint32_t sim_tournament_smallest(const struct sim_tournament *t, uint32_t first,
 enum sim_status sim_cover_init(struct sim_cover *c, struct sim_scratch *scratch,
                                const uint32_t *covers, uint32_t count)
 {
-    c->size = power_of_two(count);
+    c->size = (uint32_t)sim_power_of_two(count, 1);
     c->least = sim_scratch_alloc(scratch, 2 * (size_t)c->size, sizeof *c->least);
     c->less = sim_scratch_alloc(scratch, 2 * (size_t)c->size, sizeof *c->less);
     if (!c->least || !c->less) {
@@ -87,8 +78,8 @@ enum sim_status sim_cover_init(struct sim_cover *c, struct sim_scratch *scratch,
 
 void sim_cover_release(struct sim_cover *c, struct sim_scratch *scratch)
 {
-    sim_scratch_release(scratch, c->least, 2 * (size_t)c->size, sizeof *c->least);
-    sim_scratch_release(scratch, c->less, 2 * (size_t)c->size, sizeof *c->less);
+    sim_scratch_release(scratch, c->least);
+    sim_scratch_release(scratch, c->less);
     *c = (struct sim_cover){0};
 }
 

@@ -47,7 +47,7 @@ bool sim_trial_holds(struct sim_trial *trial, sim_trial_check_fn check)
     }
     const struct sim_budget budget = {
         .steps = (trial->steps_max - trial->steps) / 4,
-        .memory_bytes = trial->scratch->limit_bytes - trial->scratch->used_bytes,
+        .memory_bytes = sim_scratch_room(trial->scratch),
     };
     struct sim_consistency_result result;
     check(trial->history, &budget, &result);
@@ -79,6 +79,7 @@ static enum sim_reduce_answer try_part(void *context)
                              .steps_max = each < s->left ? each : s->left,
                              .verdict = SIM_UNKNOWN};
     s->judge(&part);
+    sim_scratch_release_all(part.scratch);
     const uint64_t spent = part.steps + 1 + whole->history->count / 16;
     s->left -= spent < s->left ? spent : s->left;
     return part.verdict == SIM_VIOLATED ? SIM_REDUCE_VIOLATED : SIM_REDUCE_NOT;
@@ -100,7 +101,7 @@ static uint32_t list_kept(const bool *keep, size_t count, uint32_t *items)
 static void shrink(const struct sim_trial *trial, sim_trial_fn judge)
 {
     const size_t count = trial->history->count;
-    uint32_t *items = sim_scratch_alloc(trial->scratch, count, sizeof *items);
+    uint32_t *items = sim_scratch_alloc(trial->scratch->parent, count, sizeof *items);
     if (items) {
         const uint64_t least = trial->steps_max < 200000 ? trial->steps_max : 200000;
         struct shrinking s = {trial, judge, trial->blamed, least + 8 * (trial->steps + count)};
@@ -114,7 +115,6 @@ static void shrink(const struct sim_trial *trial, sim_trial_fn judge)
         kept = sim_reduce(items, kept, trial->blamed, try_part, &s);
         (void)sim_consistency_witness(trial->result, items, kept);
     }
-    sim_scratch_release(trial->scratch, items, count, sizeof *items);
 }
 
 /* ---- The whole ---- */
@@ -124,9 +124,10 @@ void sim_try(const struct sim_history *history, const struct sim_budget *budget,
 {
     *result = (struct sim_consistency_result){.verdict = SIM_UNKNOWN, .operations = history->count};
     struct sim_scratch scratch = {.limit_bytes = budget->memory_bytes};
+    struct sim_scratch of_trial = {.parent = &scratch};
     struct sim_trial trial = {
         .history = history,
-        .scratch = &scratch,
+        .scratch = &of_trial,
         .steps_max = budget->steps,
         .verdict = SIM_UNKNOWN,
         .result = result,
@@ -134,6 +135,7 @@ void sim_try(const struct sim_history *history, const struct sim_budget *budget,
     };
     if (trial.blamed) {
         judge(&trial);
+        sim_scratch_release_all(&of_trial);
     }
     result->verdict = trial.verdict;
     result->steps = trial.steps;
@@ -143,6 +145,6 @@ void sim_try(const struct sim_history *history, const struct sim_budget *budget,
         result->detail[0] = 0;
         sim_trial_unknown(&trial, "out of memory", SIM_HISTORY_NOTHING);
     }
-    sim_scratch_release(&scratch, trial.blamed, history->count, sizeof *trial.blamed);
+    sim_scratch_release_all(&scratch);
     assert(scratch.used_bytes == 0);
 }

@@ -14,7 +14,7 @@
 struct sim_trial {
     const struct sim_history *history;
     const bool *keep;            /* By place; NULL: all. */
-    struct sim_scratch *scratch; /* All of it is released afterwards. */
+    struct sim_scratch *scratch; /* Released when the trial ends. */
     uint64_t steps_max;
 
     /* The verdict; zeroed, it is "unknown". */

@@ -111,24 +111,6 @@ static void tell_violation(struct sim_lin *c, const struct sim_lin_part *part, c
 
 /* ---- One part ---- */
 
-static enum sim_monitor_answer ask_monitor(struct sim_lin *c, const struct sim_lin_part *part,
-                                           struct sim_monitor_result *found)
-{
-    switch (c->history->object) {
-    case SIM_OBJECT_REGISTER:
-    case SIM_OBJECT_KV:
-        return sim_monitor_register(&c->monitor, part->places, part->count, found);
-    case SIM_OBJECT_QUEUE:
-        return sim_monitor_queue(&c->monitor, part->places, part->count, found);
-    case SIM_OBJECT_STACK:
-        return sim_monitor_stack(&c->monitor, part->places, part->count, found);
-    case SIM_OBJECT_SET:
-        return sim_monitor_set(&c->monitor, part->places, part->count, found);
-    default:
-        return SIM_MONITOR_NOT_APPLICABLE;
-    }
-}
-
 /* The operation that the text is about: the last one that the monitor named, unless it was
  * removed. */
 static uint32_t told_of(const struct sim_consistency_result *r,
@@ -183,7 +165,7 @@ static uint32_t search_part(struct sim_lin *c, const struct sim_lin_part *part)
 static uint32_t check_part(struct sim_lin *c, const struct sim_lin_part *part)
 {
     struct sim_monitor_result found;
-    switch (ask_monitor(c, part, &found)) {
+    switch (sim_monitor_judge(&c->monitor, part->places, part->count, &found)) {
     case SIM_MONITOR_HOLDS:
         c->result->steps += found.steps;
         return SIM_HOLDS;
@@ -224,18 +206,12 @@ static void group(const struct sim_lin *c, uint32_t *places, uint32_t *starts)
 {
     const struct sim_history *h = c->history;
     for (size_t i = 0; i < h->count; i++) {
-        starts[part_of(c, &h->operations[i]) + 1]++;
+        starts[part_of(c, &h->operations[i])]++;
     }
-    for (size_t v = 0; v < h->value_count; v++) {
-        starts[v + 1] += starts[v];
+    sim_sizes_to_ends(starts, h->value_count);
+    for (size_t i = h->count; i-- > 0;) {
+        places[--starts[part_of(c, &h->operations[i])]] = (uint32_t)i;
     }
-    for (size_t i = 0; i < h->count; i++) {
-        places[starts[part_of(c, &h->operations[i])]++] = (uint32_t)i;
-    }
-    for (size_t v = h->value_count; v > 0; v--) {
-        starts[v] = starts[v - 1];
-    }
-    starts[0] = 0;
 }
 
 static void check_parts(struct sim_lin *c, const uint32_t *places, const uint32_t *starts)
@@ -288,11 +264,5 @@ void sim_check_linearizable(const struct sim_history *history, const struct sim_
         (void)snprintf(result->detail, sizeof result->detail,
                        "out of memory before the first step");
     }
-    sim_machine_release(&c.machine);
-    sim_monitor_release(&c.monitor);
-    sim_scratch_release(&c.scratch, c.witness, history->count, sizeof *c.witness);
-    sim_scratch_release(&c.scratch, c.observed, values, sizeof *c.observed);
-    sim_scratch_release(&c.scratch, c.calls, history->count, sizeof *c.calls);
-    sim_scratch_release(&c.scratch, starts, values + 1, sizeof *starts);
-    sim_scratch_release(&c.scratch, places, history->count, sizeof *places);
+    sim_scratch_release_all(&c.scratch);
 }

@@ -66,7 +66,7 @@ void sim_lin_witness_of_search(struct sim_lin *c, const struct sim_lin_part *par
         kept = reduce(c, &prefix, kept, found->steps);
         (void)sim_consistency_witness(c->result, c->witness, kept);
     }
-    sim_scratch_release(&c->scratch, c->keep, part->count, sizeof *c->keep);
+    sim_scratch_release(&c->scratch, c->keep);
     c->keep = NULL;
 }
 
@@ -148,17 +148,8 @@ static struct sim_lin_part narrow(struct sim_lin *c, const struct sim_lin_part *
 /* Convert a place in the history to one in the part. */
 static uint32_t place_in(const struct sim_lin_part *part, uint32_t place)
 {
-    uint32_t low = 0;
-    uint32_t high = part->count;
-    while (high - low > 1) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (part->places[middle] <= place) {
-            low = middle;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    const size_t up_to = sim_count_below32(part->places, part->count, place + 1);
+    return up_to > 0 ? (uint32_t)up_to - 1 : 0;
 }
 
 /* Reduce the kept read-only operations (`looks`) or the other ones to those that are needed. */
@@ -208,7 +199,6 @@ void sim_lin_witness_of_monitor(struct sim_lin *c, const struct sim_lin_part *pa
     struct sim_lin_part narrowed = {0};
     c->keep = sim_scratch_alloc(&c->scratch, part->count, sizeof *c->keep);
     if (places && c->keep) {
-        memset(c->keep, 0, part->count * sizeof *c->keep);
         for (uint32_t i = 0; i < found->witness_count; i++) {
             const uint32_t place = place_in(part, found->witness[i]);
             c->keep[place] = sim_lin_at(c, found->witness[i])->outcome != SIM_OUTCOME_FAIL;
@@ -223,7 +213,7 @@ void sim_lin_witness_of_monitor(struct sim_lin *c, const struct sim_lin_part *pa
     } else { /* No memory to reduce it. */
         (void)sim_consistency_witness(c->result, found->witness, found->witness_count);
     }
-    sim_scratch_release(&c->scratch, c->keep, part->count, sizeof *c->keep);
-    sim_scratch_release(&c->scratch, places, part->count, sizeof *places);
+    sim_scratch_release(&c->scratch, c->keep);
+    sim_scratch_release(&c->scratch, places);
     c->keep = NULL;
 }

@@ -3,21 +3,34 @@
 enum sim_status sim_monitor_init(struct sim_monitor *monitor, const struct sim_history *history,
                                  struct sim_scratch *scratch)
 {
-    *monitor = (struct sim_monitor){.history = history, .scratch = scratch};
+    *monitor = (struct sim_monitor){.history = history, .scratch.parent = scratch};
     monitor->local = sim_scratch_alloc(scratch, history->value_count, sizeof *monitor->local);
     monitor->witness = sim_scratch_alloc(scratch, history->count, sizeof *monitor->witness);
     return monitor->local && monitor->witness ? SIM_OK : SIM_ENOMEM;
 }
 
-void sim_monitor_release(struct sim_monitor *monitor)
+enum sim_monitor_answer sim_monitor_judge(struct sim_monitor *monitor, const uint32_t *places,
+                                          uint32_t count, struct sim_monitor_result *result)
 {
-    if (monitor->scratch) {
-        sim_scratch_release(monitor->scratch, monitor->local, monitor->history->value_count,
-                            sizeof *monitor->local);
-        sim_scratch_release(monitor->scratch, monitor->witness, monitor->history->count,
-                            sizeof *monitor->witness);
+    const uint32_t object = monitor->history->object;
+    enum sim_monitor_answer answer;
+    *result = (struct sim_monitor_result){.steps = count, .witness = monitor->witness};
+    if (object == SIM_OBJECT_REGISTER || object == SIM_OBJECT_KV) {
+        answer = sim_monitor_register(monitor, places, count, result);
+    } else if (object == SIM_OBJECT_QUEUE) {
+        answer = sim_monitor_queue(monitor, places, count, result);
+    } else if (object == SIM_OBJECT_STACK) {
+        answer = sim_monitor_stack(monitor, places, count, result);
+    } else if (object == SIM_OBJECT_SET) {
+        answer = sim_monitor_set(monitor, places, count, result);
+    } else {
+        return SIM_MONITOR_NOT_APPLICABLE;
     }
-    *monitor = (struct sim_monitor){0};
+    for (uint32_t i = 0; i < count; i++) {
+        monitor->local[monitor->history->operations[places[i]].value] = 0;
+    }
+    sim_scratch_release_all(&monitor->scratch);
+    return answer;
 }
 
 void sim_monitor_name(struct sim_monitor_result *result, uint32_t place)

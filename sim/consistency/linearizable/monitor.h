@@ -26,7 +26,7 @@ struct sim_monitor_result {
 /* Shared by the monitors for all objects of one history. */
 struct sim_monitor {
     const struct sim_history *history;
-    struct sim_scratch *scratch;
+    struct sim_scratch scratch; /* For the object at hand. */
     uint32_t *local;   /* Of each value, its number within the object at hand plus 1; else 0. */
     uint32_t *witness; /* Room for all operations. */
 };
@@ -35,7 +35,10 @@ struct sim_monitor {
 SIM_NODISCARD enum sim_status sim_monitor_init(struct sim_monitor *monitor,
                                                const struct sim_history *history,
                                                struct sim_scratch *scratch);
-void sim_monitor_release(struct sim_monitor *monitor);
+
+/* Ask the monitor for the history's kind of object: one of those below. */
+enum sim_monitor_answer sim_monitor_judge(struct sim_monitor *monitor, const uint32_t *places,
+                                          uint32_t count, struct sim_monitor_result *result);
 
 /* Registers with unique writes and compare-and-set, and keys with unique writes: zones (Gibbons and
  * Korach 1997; Golab, Li and Shah 2011). */

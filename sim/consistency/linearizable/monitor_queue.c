@@ -274,16 +274,8 @@ static enum sim_monitor_answer compare_empties(struct queue *q, const uint32_t *
             o->result != SIM_VALUE_NIL) {
             continue;
         }
-        uint32_t low = 0; /* The first period that begins after the dequeue was invoked. */
-        uint32_t high = stretches;
-        while (low < high) {
-            const uint32_t middle = low + (high - low) / 2;
-            if (q->others[middle] < sim_monitor_start(o)) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
+        /* The first period that begins after the dequeue was invoked. */
+        const size_t low = sim_count_below64(q->others, stretches, sim_monitor_start(o));
         if (low > 0 && q->spare[low - 1] > sim_monitor_finish(o)) {
             const uint32_t item = open_item(q, o);
             const enum sim_monitor_answer answer = item == SIM_HISTORY_NOTHING
@@ -322,8 +314,7 @@ static enum sim_monitor_answer judge(struct queue *q, const uint32_t *places, ui
 enum sim_monitor_answer sim_monitor_queue(struct sim_monitor *monitor, const uint32_t *places,
                                           uint32_t count, struct sim_monitor_result *result)
 {
-    struct sim_scratch *scratch = monitor->scratch;
-    *result = (struct sim_monitor_result){.steps = count, .witness = monitor->witness};
+    struct sim_scratch *scratch = &monitor->scratch;
     struct queue q = {.history = monitor->history,
                       .local = monitor->local,
                       .loose_start = SIM_POSITION_NEVER,
@@ -333,17 +324,5 @@ enum sim_monitor_answer sim_monitor_queue(struct sim_monitor *monitor, const uin
     q.keys = sim_scratch_alloc(scratch, count, sizeof *q.keys);
     q.others = sim_scratch_alloc(scratch, count, sizeof *q.others);
     q.spare = sim_scratch_alloc(scratch, count, sizeof *q.spare);
-    enum sim_monitor_answer answer = SIM_MONITOR_NO_MEMORY;
-    if (q.items && q.keys && q.others && q.spare && q.loose) {
-        answer = judge(&q, places, count);
-        for (uint32_t i = 0; i < count; i++) {
-            monitor->local[at(&q, places[i])->value] = 0;
-        }
-    }
-    sim_scratch_release(scratch, q.items, count, sizeof *q.items);
-    sim_scratch_release(scratch, q.keys, count, sizeof *q.keys);
-    sim_scratch_release(scratch, q.others, count, sizeof *q.others);
-    sim_scratch_release(scratch, q.spare, count, sizeof *q.spare);
-    sim_scratch_release(scratch, q.loose, count, sizeof *q.loose);
-    return answer;
+    return scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&q, places, count);
 }

@@ -148,16 +148,8 @@ static enum sim_monitor_answer compare_forward(struct sim_zones *z)
 
 static enum sim_monitor_answer compare_backward(struct sim_zones *z, const struct sim_cluster *c)
 {
-    size_t low = 0; /* The first forward zone that begins at the start or later. */
-    size_t high = z->forward_count;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (z->keys[middle] >> 32 < c->chain.start) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    /* The first forward zone that begins at the start or later. */
+    const size_t low = sim_count_below64(z->keys, z->forward_count, (uint64_t)c->chain.start << 32);
     if (low > 0) {
         const struct sim_cluster *a = &z->clusters[(uint32_t)z->keys[low - 1]];
         if (c->chain.finish < a->chain.start) {
@@ -204,8 +196,7 @@ static enum sim_monitor_answer judge(struct sim_zones *z)
 enum sim_monitor_answer sim_monitor_register(struct sim_monitor *monitor, const uint32_t *places,
                                              uint32_t count, struct sim_monitor_result *result)
 {
-    struct sim_scratch *scratch = monitor->scratch;
-    *result = (struct sim_monitor_result){.steps = count, .witness = monitor->witness};
+    struct sim_scratch *scratch = &monitor->scratch;
     struct sim_zones z = {
         .history = monitor->history,
         .places = places,
@@ -220,17 +211,5 @@ enum sim_monitor_answer sim_monitor_register(struct sim_monitor *monitor, const 
     z.spare = sim_scratch_alloc(scratch, room, sizeof *z.spare);
     z.order = sim_scratch_alloc(scratch, room, sizeof *z.order);
     z.others = sim_scratch_alloc(scratch, room, sizeof *z.others);
-    enum sim_monitor_answer answer = SIM_MONITOR_NO_MEMORY;
-    if (z.clusters && z.keys && z.spare && z.order && z.others) {
-        answer = judge(&z);
-        for (uint32_t i = 0; i < count; i++) {
-            monitor->local[monitor->history->operations[places[i]].value] = 0;
-        }
-    }
-    sim_scratch_release(scratch, z.clusters, room, sizeof *z.clusters);
-    sim_scratch_release(scratch, z.keys, room, sizeof *z.keys);
-    sim_scratch_release(scratch, z.spare, room, sizeof *z.spare);
-    sim_scratch_release(scratch, z.order, room, sizeof *z.order);
-    sim_scratch_release(scratch, z.others, room, sizeof *z.others);
-    return answer;
+    return scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&z);
 }

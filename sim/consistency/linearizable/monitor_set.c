@@ -153,8 +153,7 @@ static enum sim_monitor_answer judge(struct growing *g, const uint32_t *places, 
 enum sim_monitor_answer sim_monitor_set(struct sim_monitor *monitor, const uint32_t *places,
                                         uint32_t count, struct sim_monitor_result *result)
 {
-    struct sim_scratch *scratch = monitor->scratch;
-    *result = (struct sim_monitor_result){.steps = count, .witness = monitor->witness};
+    struct sim_scratch *scratch = &monitor->scratch;
     struct growing g = {.history = monitor->history, .local = monitor->local, .result = result};
     g.adds = sim_scratch_alloc(scratch, count, sizeof *g.adds);
     g.rank = sim_scratch_alloc(scratch, count, sizeof *g.rank);
@@ -162,18 +161,5 @@ enum sim_monitor_answer sim_monitor_set(struct sim_monitor *monitor, const uint3
     g.chain = sim_scratch_alloc(scratch, count, sizeof *g.chain);
     g.spare = sim_scratch_alloc(scratch, count, sizeof *g.spare);
     g.order = sim_scratch_alloc(scratch, count, sizeof *g.order);
-    enum sim_monitor_answer answer = SIM_MONITOR_NO_MEMORY;
-    if (g.adds && g.rank && g.met && g.chain && g.spare && g.order) {
-        answer = judge(&g, places, count);
-        for (uint32_t i = 0; i < count; i++) {
-            monitor->local[at(&g, places[i])->value] = 0;
-        }
-    }
-    sim_scratch_release(scratch, g.adds, count, sizeof *g.adds);
-    sim_scratch_release(scratch, g.rank, count, sizeof *g.rank);
-    sim_scratch_release(scratch, g.met, count, sizeof *g.met);
-    sim_scratch_release(scratch, g.chain, count, sizeof *g.chain);
-    sim_scratch_release(scratch, g.spare, count, sizeof *g.spare);
-    sim_scratch_release(scratch, g.order, count, sizeof *g.order);
-    return answer;
+    return scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&g, places, count);
 }

@@ -175,7 +175,7 @@ static enum sim_status build_trees(struct stack *s)
     if (status == SIM_OK) {
         status = sim_cover_init(&s->cover, s->scratch, covers, s->end_count);
     }
-    sim_scratch_release(s->scratch, covers, s->end_count, sizeof *covers);
+    sim_scratch_release(s->scratch, covers);
     if (status == SIM_OK) {
         status = sim_tournament_init(&s->starts, s->scratch, s->end_count);
     }
@@ -282,8 +282,6 @@ static enum sim_monitor_answer tell_bottomless(struct stack *s)
             s->result->witness[s->result->witness_count++] = item->pop;
         }
     }
-    sim_scratch_release(s->scratch, kept, all, sizeof *kept);
-    sim_scratch_release(s->scratch, keep, all, sizeof *keep);
     s->result->why = "the stack always held at least one of these values, but none of them can "
                      "have been at the bottom";
     return count > 0 ? SIM_MONITOR_VIOLATED : SIM_MONITOR_NO_MEMORY;
@@ -314,16 +312,9 @@ static void name_cover(struct stack *s, const struct sim_history_operation *empt
 /* Is there a gap while a pop that returned "empty" was open? */
 static bool may_be_empty(const struct stack *s, const struct sim_history_operation *o)
 {
-    uint32_t low = 0; /* The first end after the pop was invoked. */
-    uint32_t high = s->end_count;
-    while (low < high) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (time_of(s, middle) < sim_monitor_start(o)) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    /* The first end after the pop was invoked. */
+    const uint32_t low =
+        (uint32_t)sim_count_below64(s->ends, s->end_count, (uint64_t)sim_monitor_start(o) << 32);
     if (low == 0) {
         return true;
     }
@@ -381,24 +372,12 @@ static enum sim_monitor_answer judge(struct stack *s, const uint32_t *places, ui
 enum sim_monitor_answer sim_monitor_stack(struct sim_monitor *monitor, const uint32_t *places,
                                           uint32_t count, struct sim_monitor_result *result)
 {
-    struct sim_scratch *scratch = monitor->scratch;
-    *result = (struct sim_monitor_result){.steps = count, .witness = monitor->witness};
+    struct sim_scratch *scratch = &monitor->scratch;
     struct stack s = {
         .history = monitor->history, .scratch = scratch, .local = monitor->local, .result = result};
     const size_t ends = 2 * (size_t)count;
     s.items = sim_scratch_alloc(scratch, count, sizeof *s.items);
     s.ends = sim_scratch_alloc(scratch, ends, sizeof *s.ends);
     s.spare = sim_scratch_alloc(scratch, ends, sizeof *s.spare);
-    enum sim_monitor_answer answer = SIM_MONITOR_NO_MEMORY;
-    if (s.items && s.ends && s.spare) {
-        answer = judge(&s, places, count);
-        for (uint32_t i = 0; i < count; i++) {
-            monitor->local[at(&s, places[i])->value] = 0;
-        }
-    }
-    release_trees(&s);
-    sim_scratch_release(scratch, s.items, count, sizeof *s.items);
-    sim_scratch_release(scratch, s.ends, ends, sizeof *s.ends);
-    sim_scratch_release(scratch, s.spare, ends, sizeof *s.spare);
-    return answer;
+    return scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&s, places, count);
 }

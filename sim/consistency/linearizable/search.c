@@ -12,7 +12,7 @@ static bool is_at_end(const struct sim_search *s)
 
 static bool push(struct sim_search *s, uint32_t entry)
 {
-    if (!sim_scratch_grow(s->machine->scratch, &s->stack, &s->stack_capacity, s->stack_count + 1,
+    if (!sim_scratch_grow(&s->scratch, &s->stack, &s->stack_capacity, s->stack_count + 1,
                           sizeof *s->stack)) {
         return false;
     }
@@ -114,7 +114,7 @@ static bool seeds_collect(struct sim_search *s, struct seeds *seeds)
         sim_search_recall(s, entry);
         sim_search_close(s);
         if (is_at_end(s)) {
-            if (!sim_scratch_grow(s->machine->scratch, &seeds->words, &seeds->capacity,
+            if (!sim_scratch_grow(&s->scratch, &seeds->words, &seeds->capacity,
                                   (seeds->count + 1) * s->stride, sizeof *seeds->words)) {
                 return false;
             }
@@ -153,7 +153,7 @@ static void segment_end(struct sim_search *s, uint32_t from)
 /* One segment after the other, each completely. */
 static enum outcome search_segments(struct sim_search *s, uint32_t initial, struct seeds *seeds)
 {
-    if (!sim_scratch_grow(s->machine->scratch, &seeds->words, &seeds->capacity, s->stride,
+    if (!sim_scratch_grow(&s->scratch, &seeds->words, &seeds->capacity, s->stride,
                           sizeof *seeds->words)) {
         return GAVE_UP;
     }
@@ -229,7 +229,7 @@ static void choose_window(struct sim_search *s, const struct sim_call *calls, ui
 
 static bool set_up(struct sim_search *s, const struct sim_call *calls, uint32_t count)
 {
-    struct sim_scratch *scratch = s->machine->scratch;
+    struct sim_scratch *scratch = &s->scratch;
     choose_window(s, calls, count);
     s->shorts = sim_scratch_alloc(scratch, s->short_count, sizeof *s->shorts);
     s->longs = sim_scratch_alloc(scratch, s->long_count, sizeof *s->longs);
@@ -270,26 +270,12 @@ static bool set_up(struct sim_search *s, const struct sim_call *calls, uint32_t 
     return true;
 }
 
-static void take_down(struct sim_search *s)
-{
-    struct sim_scratch *scratch = s->machine->scratch;
-    sim_scratch_release(scratch, s->shorts, s->short_count, sizeof *s->shorts);
-    sim_scratch_release(scratch, s->longs, s->long_count, sizeof *s->longs);
-    sim_scratch_release(scratch, s->next_set, (size_t)s->short_count + 2, sizeof *s->next_set);
-    sim_scratch_release(scratch, s->next_expect, (size_t)s->short_count + 2,
-                        sizeof *s->next_expect);
-    sim_scratch_release(scratch, s->bits, s->stride, sizeof *s->bits);
-    sim_scratch_release(scratch, s->entries, s->entry_capacity, sizeof *s->entries);
-    sim_scratch_release(scratch, s->slots, s->slot_count, sizeof *s->slots);
-    sim_scratch_release(scratch, s->stack, s->stack_capacity, sizeof *s->stack);
-    sim_scratch_release(scratch, s->candidates, s->candidate_capacity, sizeof *s->candidates);
-}
-
 void sim_search(struct sim_machine *machine, const struct sim_call *calls, uint32_t count,
                 uint64_t steps_max, struct sim_search_result *result)
 {
     *result = (struct sim_search_result){.verdict = SIM_UNKNOWN};
-    struct sim_search s = {.machine = machine, .result = result};
+    struct sim_search s = {
+        .machine = machine, .scratch.parent = machine->scratch, .result = result};
     struct seeds seeds = {0};
     const uint32_t initial = sim_machine_initial(machine);
     enum outcome outcome = GAVE_UP;
@@ -311,6 +297,5 @@ void sim_search(struct sim_machine *machine, const struct sim_call *calls, uint3
     result->verdict = outcome == REACHED       ? SIM_HOLDS
                       : outcome == NOT_REACHED ? SIM_VIOLATED
                                                : SIM_UNKNOWN;
-    sim_scratch_release(machine->scratch, seeds.words, seeds.capacity, sizeof *seeds.words);
-    take_down(&s);
+    sim_scratch_release_all(&s.scratch);
 }

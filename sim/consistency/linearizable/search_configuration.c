@@ -103,32 +103,22 @@ static uint64_t entry_hash(const uint64_t *words, uint32_t count)
 
 static bool slots_grow(struct sim_search *s)
 {
-    struct sim_scratch *scratch = s->machine->scratch;
-    const size_t wanted = s->slot_count ? 2 * s->slot_count : 256;
-    uint32_t *slots = sim_scratch_alloc(scratch, wanted, sizeof *slots);
-    if (!slots) {
+    if (!sim_slots_double(&s->scratch, &s->slots, &s->slot_count, 256)) {
         return false;
     }
     for (size_t i = 0; i < s->entry_count; i++) {
-        size_t slot = (size_t)entry_hash(s->entries + i * s->stride, s->stride) & (wanted - 1);
-        while (slots[slot]) {
-            slot = (slot + 1) & (wanted - 1);
-        }
-        slots[slot] = (uint32_t)i + 1;
+        const uint64_t hash = entry_hash(s->entries + i * s->stride, s->stride);
+        sim_slots_put(s->slots, s->slot_count, hash, (uint32_t)i + 1);
     }
-    sim_scratch_release(scratch, s->slots, s->slot_count, sizeof *slots);
-    s->slots = slots;
-    s->slot_count = wanted;
     return true;
 }
 
 /* Put the configuration at hand into the cache: its place, or that it was there, or no memory. */
 uint32_t sim_search_remember(struct sim_search *s)
 {
-    struct sim_scratch *scratch = s->machine->scratch;
     if ((2 * s->entry_count >= s->slot_count && !slots_grow(s)) ||
         s->entry_count >= SIM_SEARCH_NO_ROOM ||
-        !sim_scratch_grow(scratch, &s->entries, &s->entry_capacity,
+        !sim_scratch_grow(&s->scratch, &s->entries, &s->entry_capacity,
                           (s->entry_count + 1) * s->stride, sizeof *s->entries)) {
         return SIM_SEARCH_NO_ROOM;
     }

@@ -17,6 +17,7 @@ struct sim_search_frame {
 
 struct sim_search {
     struct sim_machine *machine;
+    struct sim_scratch scratch; /* A part of the machine's. */
     struct sim_call *shorts;
     uint32_t short_count;
     struct sim_call *longs;

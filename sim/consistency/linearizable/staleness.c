@@ -151,10 +151,7 @@ bool sim_staleness(const struct sim_history *history, const struct sim_budget *b
         s.budget.memory_bytes -= scratch.used_bytes;
         found = list_events(&s) && search(&s, staleness_ns);
     }
-    sim_scratch_release(&scratch, s.events, history->position_count, sizeof *s.events);
-    sim_scratch_release(&scratch, s.new_place, history->count, sizeof *s.new_place);
-    sim_scratch_release(&scratch, s.earlier.operations, history->count,
-                        sizeof *s.earlier.operations);
+    sim_scratch_release_all(&scratch);
     return found;
 }
 

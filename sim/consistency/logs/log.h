@@ -56,9 +56,10 @@ enum sim_log_kind {
 #define SIM_LOG_NO_OFFSET INT64_C(-1)
 
 struct sim_log {
-    struct sim_txn_history *history; /* Borrowed. */
-    int64_t *offsets;                /* Of each of its operations; SIM_LOG_NO_OFFSET. */
-    uint8_t *kinds;                  /* enum sim_log_kind, of each of its transactions. */
+    struct sim_txn_history *history;
+    struct sim_scratch scratch; /* A part of the history's. */ /* Borrowed. */
+    int64_t *offsets; /* Of each of its operations; SIM_LOG_NO_OFFSET. */
+    uint8_t *kinds;   /* enum sim_log_kind, of each of its transactions. */
     size_t offset_capacity, kind_capacity;
     bool subscribed; /* Some process has subscribed. */
 };

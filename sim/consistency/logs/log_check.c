@@ -81,18 +81,6 @@ static void keep_witness(const struct log_search *s, uint32_t error,
     free(txns);
 }
 
-static void release(struct log_search *s)
-{
-    const struct sim_txn_history *h = s->h;
-    struct sim_scratch *scratch = &s->cycles.scratch;
-    sim_scratch_release(scratch, s->messages, h->element_count, sizeof *s->messages);
-    sim_scratch_release(scratch, s->committed, h->txn_count, sizeof *s->committed);
-    sim_scratch_release(scratch, s->starts, (size_t)h->key_count + 1, sizeof *s->starts);
-    sim_scratch_release(scratch, s->standing, h->operation_count, sizeof *s->standing);
-    txn_graph_release(&s->cycles, &s->cycles.graph);
-    free(s->cycles.cycle.steps);
-}
-
 /* Describe the first error that violates the model, which is the worst, if there is one. */
 static void tell(const struct log_search *s, bool whole, struct sim_consistency_result *result)
 {
@@ -139,5 +127,5 @@ void sim_log_check(const struct sim_log *log, const struct sim_log_options *opti
                        log_find_lost(&s) && log_find_cycles(&s) && !s.cycles.scratch.exhausted;
     memcpy(result->counts, s.counts, sizeof result->counts);
     tell(&s, whole, &result->result);
-    release(&s);
+    sim_scratch_release_all(&s.cycles.scratch);
 }

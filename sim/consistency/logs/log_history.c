@@ -1,7 +1,6 @@
 /* Building a history of logs on one of transactions. */
 #include "sim/consistency/logs/log.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 void sim_log_init(struct sim_log *log, struct sim_txn_history *history)
@@ -9,12 +8,12 @@ void sim_log_init(struct sim_log *log, struct sim_txn_history *history)
     assert(history->object == SIM_TXN_LOG);
     memset(log, 0, sizeof *log);
     log->history = history;
+    log->scratch.parent = &history->scratch;
 }
 
 void sim_log_release(struct sim_log *log)
 {
-    free(log->offsets);
-    free(log->kinds);
+    sim_scratch_release_all(&log->scratch);
     memset(log, 0, sizeof *log);
 }
 
@@ -22,7 +21,7 @@ enum sim_status sim_log_begin(struct sim_log *log, uint32_t txn, enum sim_log_ki
 {
     struct sim_txn_history *h = log->history;
     assert(h->current == txn);
-    if (!sim_scratch_grow(&h->scratch, &log->kinds, &log->kind_capacity, h->txn_count,
+    if (!sim_scratch_grow(&log->scratch, &log->kinds, &log->kind_capacity, h->txn_count,
                           sizeof *log->kinds)) {
         return SIM_ENOMEM;
     }
@@ -35,7 +34,7 @@ enum sim_status sim_log_begin(struct sim_log *log, uint32_t txn, enum sim_log_ki
 static enum sim_status put_offset(struct sim_log *log, enum sim_status status, int64_t offset)
 {
     struct sim_txn_history *h = log->history;
-    if (status != SIM_OK || !sim_scratch_grow(&h->scratch, &log->offsets, &log->offset_capacity,
+    if (status != SIM_OK || !sim_scratch_grow(&log->scratch, &log->offsets, &log->offset_capacity,
                                               h->operation_count, sizeof *log->offsets)) {
         return SIM_ENOMEM;
     }

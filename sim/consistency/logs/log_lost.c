@@ -62,6 +62,6 @@ bool log_find_lost(struct log_search *s)
             log_note(s, SIM_LOG_UNSEEN, found);
         }
     }
-    sim_scratch_release(scratch, bounds, h->key_count, sizeof *bounds);
+    sim_scratch_release(scratch, bounds);
     return fine;
 }

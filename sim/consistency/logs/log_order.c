@@ -17,21 +17,6 @@ static size_t sort_distinct(uint64_t *keys, uint64_t *spare, size_t count)
     return distinct;
 }
 
-/* Where a key stands among sorted ones, of which it is one. */
-static uint32_t rank_of(const uint64_t *keys, size_t count, uint64_t key)
-{
-    size_t low = 0, high = count;
-    while (high - low > 1) {
-        const size_t middle = low + (high - low) / 2;
-        if (keys[middle] <= key) {
-            low = middle;
-        } else {
-            high = middle;
-        }
-    }
-    return (uint32_t)low;
-}
-
 /* If several messages have the same offset, the first in the order of Clojure's hash sets counts,
  * so that the results equal Jepsen's: by MurmurHash3 of the value, five bits at a time, the lowest
  * first. Any fixed choice would do. */
@@ -188,13 +173,13 @@ static void note_duplicates(struct log_search *s)
 static bool sort_places(struct log_search *s)
 {
     const struct sim_txn_history *h = s->h;
-    struct sim_scratch *scratch = &s->cycles.scratch;
+    struct sim_scratch scratch = {.parent = &s->cycles.scratch};
     const size_t room = h->operation_count;
-    uint64_t *offsets = sim_scratch_alloc(scratch, room, sizeof *offsets);
-    uint64_t *slots = sim_scratch_alloc(scratch, room, sizeof *slots);
-    uint64_t *entries = sim_scratch_alloc(scratch, room, sizeof *entries);
-    uint64_t *spare = sim_scratch_alloc(scratch, room, sizeof *spare);
-    const bool fine = offsets && slots && entries && spare;
+    uint64_t *offsets = sim_scratch_alloc(&scratch, room, sizeof *offsets);
+    uint64_t *slots = sim_scratch_alloc(&scratch, room, sizeof *slots);
+    uint64_t *entries = sim_scratch_alloc(&scratch, room, sizeof *entries);
+    uint64_t *spare = sim_scratch_alloc(&scratch, room, sizeof *spare);
+    const bool fine = !scratch.exhausted;
     size_t count = 0;
     for (uint32_t i = 0; fine && i < h->operation_count; i++) {
         if (tells_offset(s, i)) {
@@ -206,8 +191,9 @@ static bool sort_places(struct log_search *s)
         count = 0;
         for (uint32_t i = 0; i < h->operation_count; i++) {
             if (tells_offset(s, i)) {
-                slots[count++] = (uint64_t)h->operations[i].key << 32 |
-                                 rank_of(offsets, offset_count, (uint64_t)s->log->offsets[i]);
+                slots[count++] =
+                    (uint64_t)h->operations[i].key << 32 |
+                    sim_count_below64(offsets, offset_count, (uint64_t)s->log->offsets[i]);
             }
         }
         memcpy(entries, slots, count * sizeof *slots);
@@ -215,17 +201,14 @@ static bool sort_places(struct log_search *s)
         size_t at = 0;
         for (uint32_t i = 0; i < h->operation_count; i++) {
             if (tells_offset(s, i)) {
-                entries[at] = (uint64_t)rank_of(slots, slot_count, entries[at]) << 32 |
+                entries[at] = (uint64_t)sim_count_below64(slots, slot_count, entries[at]) << 32 |
                               h->operations[i].element;
                 at++;
             }
         }
         put_places(s, offsets, slots, entries, sort_distinct(entries, spare, count));
     }
-    sim_scratch_release(scratch, offsets, room, sizeof *offsets);
-    sim_scratch_release(scratch, slots, room, sizeof *slots);
-    sim_scratch_release(scratch, entries, room, sizeof *entries);
-    sim_scratch_release(scratch, spare, room, sizeof *spare);
+    sim_scratch_release_all(&scratch);
     return fine;
 }
 

@@ -154,36 +154,23 @@ static void check_all(struct processes *p)
     }
 }
 
-static uint32_t slots_for(uint32_t count)
-{
-    uint32_t slots = 64;
-    while (slots / 2 < count) {
-        slots *= 2;
-    }
-    return slots;
-}
-
 bool log_find_processes(struct log_search *s)
 {
     const struct sim_txn_history *h = s->h;
-    struct sim_scratch *scratch = &s->cycles.scratch;
-    const uint32_t positions = slots_for(h->operation_count), consumers = slots_for(h->txn_count);
+    struct sim_scratch scratch = {.parent = &s->cycles.scratch};
+    const uint32_t positions = (uint32_t)sim_power_of_two(2 * (size_t)h->operation_count, 64);
+    const uint32_t consumers = (uint32_t)sim_power_of_two(2 * (size_t)h->txn_count, 64);
     struct processes p = {
         .search = s, .position_mask = positions - 1, .consumer_mask = consumers - 1};
-    p.positions = sim_scratch_alloc(scratch, h->operation_count, sizeof *p.positions);
-    p.consumers = sim_scratch_alloc(scratch, h->txn_count, sizeof *p.consumers);
-    p.position_slots = sim_scratch_alloc(scratch, positions, sizeof *p.position_slots);
-    p.consumer_slots = sim_scratch_alloc(scratch, consumers, sizeof *p.consumer_slots);
-    p.met = sim_scratch_alloc(scratch, h->key_count, sizeof *p.met);
-    const bool fine = p.positions && p.consumers && p.position_slots && p.consumer_slots && p.met &&
-                      txn_spend(&s->cycles, h->operation_count);
+    p.positions = sim_scratch_alloc(&scratch, h->operation_count, sizeof *p.positions);
+    p.consumers = sim_scratch_alloc(&scratch, h->txn_count, sizeof *p.consumers);
+    p.position_slots = sim_scratch_alloc(&scratch, positions, sizeof *p.position_slots);
+    p.consumer_slots = sim_scratch_alloc(&scratch, consumers, sizeof *p.consumer_slots);
+    p.met = sim_scratch_alloc(&scratch, h->key_count, sizeof *p.met);
+    const bool fine = !scratch.exhausted && txn_spend(&s->cycles, h->operation_count);
     if (fine) {
         check_all(&p);
     }
-    sim_scratch_release(scratch, p.positions, h->operation_count, sizeof *p.positions);
-    sim_scratch_release(scratch, p.consumers, h->txn_count, sizeof *p.consumers);
-    sim_scratch_release(scratch, p.position_slots, positions, sizeof *p.position_slots);
-    sim_scratch_release(scratch, p.consumer_slots, consumers, sizeof *p.consumer_slots);
-    sim_scratch_release(scratch, p.met, h->key_count, sizeof *p.met);
+    sim_scratch_release_all(&scratch);
     return fine;
 }

@@ -85,12 +85,12 @@ static void check_txn(struct within *w, uint32_t txn)
 bool log_find_within(struct log_search *s)
 {
     const struct sim_txn_history *h = s->h;
-    struct sim_scratch *scratch = &s->cycles.scratch;
+    struct sim_scratch scratch = {.parent = &s->cycles.scratch};
     struct within w = {.search = s};
-    w.polls = sim_scratch_alloc(scratch, h->key_count, sizeof *w.polls);
-    w.sends = sim_scratch_alloc(scratch, h->key_count, sizeof *w.sends);
-    w.moved = sim_scratch_alloc(scratch, h->key_count, sizeof *w.moved);
-    const bool fine = w.polls && w.sends && w.moved && txn_spend(&s->cycles, h->operation_count);
+    w.polls = sim_scratch_alloc(&scratch, h->key_count, sizeof *w.polls);
+    w.sends = sim_scratch_alloc(&scratch, h->key_count, sizeof *w.sends);
+    w.moved = sim_scratch_alloc(&scratch, h->key_count, sizeof *w.moved);
+    const bool fine = !scratch.exhausted && txn_spend(&s->cycles, h->operation_count);
     /* Operations are in the order in which transactions returned: so entries of polls[] and sends[]
      * from earlier transactions are below the current one's first operation. */
     for (uint32_t i = 0; fine && i < h->operation_count;) {
@@ -98,8 +98,6 @@ bool log_find_within(struct log_search *s)
         check_txn(&w, txn);
         i += h->txns[txn].count;
     }
-    sim_scratch_release(scratch, w.polls, h->key_count, sizeof *w.polls);
-    sim_scratch_release(scratch, w.sends, h->key_count, sizeof *w.sends);
-    sim_scratch_release(scratch, w.moved, h->key_count, sizeof *w.moved);
+    sim_scratch_release_all(&scratch);
     return fine;
 }

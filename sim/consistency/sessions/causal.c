@@ -173,8 +173,7 @@ static void judge(struct sim_trial *trial, judge_fn judge_known)
             sim_trial_unknown(trial, "undecided: the step limit was reached", SIM_HISTORY_NOTHING);
         }
     }
-    sim_precedence_release(&p);
-    sim_sessions_release(&sessions);
+    sim_scratch_release_all(&p.scratch);
 }
 
 static void try_causal(struct sim_trial *trial)

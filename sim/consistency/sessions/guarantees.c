@@ -150,7 +150,7 @@ static bool writes_follow_reads(struct sim_guarantees *g)
             sim_precedence_blame(&p, closure);
         }
     }
-    sim_precedence_release(&p);
+    sim_scratch_release_all(&p.scratch);
     return good;
 }
 
@@ -177,18 +177,16 @@ static bool judge_sessions(struct values *v)
 bool sim_guarantee_of_values(struct sim_guarantees *g)
 {
     assert(g->guarantee != SIM_MONOTONIC_WRITES);
-    struct sim_scratch *scratch = g->trial->scratch;
+    struct sim_scratch scratch = {.parent = g->trial->scratch};
     const size_t keys = g->sessions->history->value_count;
     struct values v = {
         .g = g,
-        .memories = sim_scratch_alloc(scratch, keys, sizeof *v.memories),
-        .previous = sim_scratch_alloc(scratch, g->sessions->node_count, sizeof *v.previous),
-        .seen = sim_scratch_alloc(scratch, g->sessions->node_count, sizeof *v.seen),
+        .memories = sim_scratch_alloc(&scratch, keys, sizeof *v.memories),
+        .previous = sim_scratch_alloc(&scratch, g->sessions->node_count, sizeof *v.previous),
+        .seen = sim_scratch_alloc(&scratch, g->sessions->node_count, sizeof *v.seen),
     };
-    const bool good = v.memories && v.previous && v.seen && judge_sessions(&v);
-    sim_scratch_release(scratch, v.memories, keys, sizeof *v.memories);
-    sim_scratch_release(scratch, v.previous, g->sessions->node_count, sizeof *v.previous);
-    sim_scratch_release(scratch, v.seen, g->sessions->node_count, sizeof *v.seen);
+    const bool good = !scratch.exhausted && judge_sessions(&v);
+    sim_scratch_release_all(&scratch);
     return good;
 }
 
@@ -242,8 +240,6 @@ static void try_guarantee(struct sim_trial *trial, enum sim_guarantee guarantee,
     if (trial->verdict == SIM_UNKNOWN) {
         sim_trial_unknown(trial, "undecided: the step limit was reached", SIM_HISTORY_NOTHING);
     }
-    sim_versions_release(&g.versions);
-    sim_sessions_release(&sessions);
 }
 
 static void try_read_your_writes(struct sim_trial *trial)

@@ -41,19 +41,11 @@ static void unite(const struct follow *f, uint32_t *into, const uint32_t *more)
 /* The last read of the key among the first `count` nodes of a session; SIM_NODE_NOTHING. */
 static uint32_t last_read(const struct follow *f, uint32_t key, uint32_t session, uint32_t count)
 {
-    const uint32_t end = f->s->starts[session] + count;
-    uint32_t low = f->starts[key];
-    uint32_t high = f->starts[key + 1];
-    while (low < high) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (f->reads[middle] < end) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low > f->starts[key] && f->reads[low - 1] >= f->s->starts[session] ? f->reads[low - 1]
-                                                                              : SIM_NODE_NOTHING;
+    const uint32_t first = f->starts[key];
+    const size_t low = first + sim_count_below32(f->reads + first, f->starts[key + 1] - first,
+                                                 f->s->starts[session] + count);
+    return low > first && f->reads[low - 1] >= f->s->starts[session] ? f->reads[low - 1]
+                                                                     : SIM_NODE_NOTHING;
 }
 
 /* A read that saw `write` and is among the causes; SIM_NODE_NOTHING. */
@@ -197,18 +189,9 @@ static bool follow(struct follow *f, const uint32_t *sequence)
 static void find_reads(struct follow *f)
 {
     const struct sim_sessions *s = f->s;
-    const size_t keys = s->history->value_count;
-    for (uint32_t n = 0; n < s->node_count; n++) {
-        f->starts[s->nodes[n].key + 1] += sim_source_is_known(s->nodes[n].source);
-    }
-    for (size_t k = 0; k < keys; k++) {
-        f->starts[k + 1] += f->starts[k];
-    }
     for (uint32_t n = 0; n < s->node_count; n++) {
         const uint32_t source = s->nodes[n].source;
-        if (sim_source_is_known(source)) {
-            f->reads[f->starts[s->nodes[n].key]++] = n;
-        }
+        f->starts[s->nodes[n].key] += sim_source_is_known(source);
         if (source <= SIM_SOURCE_NODE_MAX &&
             (!f->readers[source] ||
              s->nodes[f->readers[source] - 1].session != s->nodes[n].session)) {
@@ -216,16 +199,18 @@ static void find_reads(struct follow *f)
             f->readers[source] = n + 1;
         }
     }
-    for (size_t k = keys; k > 0; k--) {
-        f->starts[k] = f->starts[k - 1];
+    sim_sizes_to_ends(f->starts, s->history->value_count);
+    for (uint32_t n = s->node_count; n-- > 0;) {
+        if (sim_source_is_known(s->nodes[n].source)) {
+            f->reads[--f->starts[s->nodes[n].key]] = n;
+        }
     }
-    f->starts[0] = 0;
 }
 
 bool sim_guarantee_finds_causes(struct sim_guarantees *g, const uint32_t *sequence)
 {
     const struct sim_sessions *s = g->sessions;
-    struct sim_scratch *scratch = g->trial->scratch;
+    struct sim_scratch scratch = {.parent = g->trial->scratch};
     const size_t nodes = s->node_count;
     const size_t cells = nodes * s->session_count; /* As many as sim_precedence has. */
     const size_t square = (size_t)s->session_count * s->session_count;
@@ -233,28 +218,20 @@ bool sim_guarantee_finds_causes(struct sim_guarantees *g, const uint32_t *sequen
     struct follow f = {
         .g = g,
         .s = s,
-        .causes = sim_scratch_alloc(scratch, cells, sizeof *f.causes),
-        .older = sim_scratch_alloc(scratch, cells, sizeof *f.older),
-        .held = sim_scratch_alloc(scratch, square, sizeof *f.held),
-        .reads = sim_scratch_alloc(scratch, nodes, sizeof *f.reads),
-        .starts = sim_scratch_alloc(scratch, keys + 1, sizeof *f.starts),
-        .readers = sim_scratch_alloc(scratch, nodes, sizeof *f.readers),
-        .next = sim_scratch_alloc(scratch, nodes, sizeof *f.next),
-        .written = sim_scratch_alloc(scratch, nodes, sizeof *f.written),
+        .causes = sim_scratch_alloc(&scratch, cells, sizeof *f.causes),
+        .older = sim_scratch_alloc(&scratch, cells, sizeof *f.older),
+        .held = sim_scratch_alloc(&scratch, square, sizeof *f.held),
+        .reads = sim_scratch_alloc(&scratch, nodes, sizeof *f.reads),
+        .starts = sim_scratch_alloc(&scratch, keys + 1, sizeof *f.starts),
+        .readers = sim_scratch_alloc(&scratch, nodes, sizeof *f.readers),
+        .next = sim_scratch_alloc(&scratch, nodes, sizeof *f.next),
+        .written = sim_scratch_alloc(&scratch, nodes, sizeof *f.written),
     };
-    bool good =
-        f.causes && f.older && f.held && f.reads && f.starts && f.readers && f.next && f.written;
+    bool good = !scratch.exhausted;
     if (good) {
         find_reads(&f);
         good = follow(&f, sequence);
     }
-    sim_scratch_release(scratch, f.causes, cells, sizeof *f.causes);
-    sim_scratch_release(scratch, f.older, cells, sizeof *f.older);
-    sim_scratch_release(scratch, f.held, square, sizeof *f.held);
-    sim_scratch_release(scratch, f.reads, nodes, sizeof *f.reads);
-    sim_scratch_release(scratch, f.starts, keys + 1, sizeof *f.starts);
-    sim_scratch_release(scratch, f.readers, nodes, sizeof *f.readers);
-    sim_scratch_release(scratch, f.next, nodes, sizeof *f.next);
-    sim_scratch_release(scratch, f.written, nodes, sizeof *f.written);
+    sim_scratch_release_all(&scratch);
     return good;
 }

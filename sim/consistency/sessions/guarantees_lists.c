@@ -98,25 +98,19 @@ static bool judge(struct sim_guarantee_lists *l)
 
 bool sim_guarantee_of_lists(struct sim_guarantees *g)
 {
-    struct sim_scratch *scratch = g->trial->scratch;
+    struct sim_scratch scratch = {.parent = g->trial->scratch};
     const size_t nodes = g->sessions->node_count;
     struct sim_guarantee_lists l = {
         .g = g,
         .s = g->sessions,
-        .known = sim_scratch_alloc(scratch, nodes, sizeof *l.known),
-        .shown_by = sim_scratch_alloc(scratch, nodes, sizeof *l.shown_by),
-        .next = sim_scratch_alloc(scratch, nodes, sizeof *l.next),
-        .last_write = sim_scratch_alloc(scratch, nodes, sizeof *l.last_write),
-        .last_read = sim_scratch_alloc(scratch, nodes, sizeof *l.last_read),
-        .own_count = sim_scratch_alloc(scratch, nodes, sizeof *l.own_count),
+        .known = sim_scratch_alloc(&scratch, nodes, sizeof *l.known),
+        .shown_by = sim_scratch_alloc(&scratch, nodes, sizeof *l.shown_by),
+        .next = sim_scratch_alloc(&scratch, nodes, sizeof *l.next),
+        .last_write = sim_scratch_alloc(&scratch, nodes, sizeof *l.last_write),
+        .last_read = sim_scratch_alloc(&scratch, nodes, sizeof *l.last_read),
+        .own_count = sim_scratch_alloc(&scratch, nodes, sizeof *l.own_count),
     };
-    const bool good =
-        l.known && l.shown_by && l.next && l.last_write && l.last_read && l.own_count && judge(&l);
-    sim_scratch_release(scratch, l.known, nodes, sizeof *l.known);
-    sim_scratch_release(scratch, l.shown_by, nodes, sizeof *l.shown_by);
-    sim_scratch_release(scratch, l.next, nodes, sizeof *l.next);
-    sim_scratch_release(scratch, l.last_write, nodes, sizeof *l.last_write);
-    sim_scratch_release(scratch, l.last_read, nodes, sizeof *l.last_read);
-    sim_scratch_release(scratch, l.own_count, nodes, sizeof *l.own_count);
+    const bool good = !scratch.exhausted && judge(&l);
+    sim_scratch_release_all(&scratch);
     return good;
 }

@@ -4,6 +4,7 @@
 #include "sim/consistency/sessions/guarantees_lists_internal.h"
 
 struct follow {
+    struct sim_scratch scratch;
     struct sim_guarantee_lists *l;
     const struct sim_sessions *s;
     struct sim_precedence precedence; /* Sessions, and who saw what. */
@@ -149,24 +150,22 @@ static bool follow(struct follow *f)
 
 static bool is_set_up(struct follow *f)
 {
-    struct sim_scratch *scratch = f->l->g->trial->scratch;
     const size_t nodes = f->s->node_count;
     f->width = (nodes + 63) / 64;
     if (nodes > 0 && f->width > SIZE_MAX / nodes) {
         return false;
     }
-    f->latest = sim_scratch_alloc(scratch, f->s->session_count, sizeof *f->latest);
-    f->needs = sim_scratch_alloc(scratch, nodes * f->width, sizeof *f->needs);
-    f->held = sim_scratch_alloc(scratch, f->s->session_count * f->width, sizeof *f->held);
-    f->owed = sim_scratch_alloc(scratch, f->s->session_count * f->width, sizeof *f->owed);
-    return f->latest && f->needs && f->held && f->owed &&
-           sim_precedence_init(&f->precedence, f->s, f->l->g->trial) && add_sightings(f);
+    f->latest = sim_scratch_alloc(&f->scratch, f->s->session_count, sizeof *f->latest);
+    f->needs = sim_scratch_alloc(&f->scratch, nodes * f->width, sizeof *f->needs);
+    f->held = sim_scratch_alloc(&f->scratch, f->s->session_count * f->width, sizeof *f->held);
+    f->owed = sim_scratch_alloc(&f->scratch, f->s->session_count * f->width, sizeof *f->owed);
+    return !f->scratch.exhausted && sim_precedence_init(&f->precedence, f->s, f->l->g->trial) &&
+           add_sightings(f);
 }
 
 bool sim_guarantee_writes_follow_reads(struct sim_guarantee_lists *l)
 {
-    struct sim_scratch *scratch = l->g->trial->scratch;
-    struct follow f = {.l = l, .s = l->s};
+    struct follow f = {.scratch.parent = l->g->trial->scratch, .l = l, .s = l->s};
     bool good = is_set_up(&f);
     if (good) {
         const enum sim_closure closure = sim_precedence_close(&f.precedence);
@@ -177,10 +176,7 @@ bool sim_guarantee_writes_follow_reads(struct sim_guarantee_lists *l)
             sim_precedence_blame(&f.precedence, closure);
         }
     }
-    sim_precedence_release(&f.precedence);
-    sim_scratch_release(scratch, f.latest, l->s->session_count, sizeof *f.latest);
-    sim_scratch_release(scratch, f.needs, l->s->node_count * f.width, sizeof *f.needs);
-    sim_scratch_release(scratch, f.held, l->s->session_count * f.width, sizeof *f.held);
-    sim_scratch_release(scratch, f.owed, l->s->session_count * f.width, sizeof *f.owed);
+    sim_scratch_release_all(&f.precedence.scratch);
+    sim_scratch_release_all(&f.scratch);
     return good;
 }

@@ -40,17 +40,16 @@ static void note_previous(struct sim_guarantee_lists *l, uint32_t *by_key, uint3
 
 bool sim_guarantee_find_previous(struct sim_guarantee_lists *l)
 {
-    struct sim_scratch *scratch = l->g->trial->scratch;
+    struct sim_scratch scratch = {.parent = l->g->trial->scratch};
     const size_t keys = l->s->history->value_count;
     /* The latest node of each key, plus 1. */
-    uint32_t *by_key = sim_scratch_alloc(scratch, keys, sizeof *by_key);
-    uint32_t *by_key_read = sim_scratch_alloc(scratch, keys, sizeof *by_key_read);
+    uint32_t *by_key = sim_scratch_alloc(&scratch, keys, sizeof *by_key);
+    uint32_t *by_key_read = sim_scratch_alloc(&scratch, keys, sizeof *by_key_read);
     const bool good = by_key && by_key_read;
     if (good) {
         note_previous(l, by_key, by_key_read);
     }
-    sim_scratch_release(scratch, by_key, keys, sizeof *by_key);
-    sim_scratch_release(scratch, by_key_read, keys, sizeof *by_key_read);
+    sim_scratch_release_all(&scratch);
     return good;
 }
 

@@ -4,15 +4,16 @@ bool sim_precedence_init(struct sim_precedence *p, const struct sim_sessions *se
                          struct sim_trial *trial)
 {
     *p = (struct sim_precedence){.sessions = sessions, .trial = trial, .reasons = SIZE_MAX};
+    p->scratch.parent = trial->scratch;
     const size_t width = sessions->session_count;
     if (width > 0 && sessions->node_count > SIZE_MAX / width) {
         return false;
     }
-    p->before = sim_scratch_alloc(trial->scratch, sessions->node_count * width, sizeof *p->before);
-    p->sequence = sim_scratch_alloc(trial->scratch, sessions->node_count, sizeof *p->sequence);
-    p->heads = sim_scratch_alloc(trial->scratch, width, sizeof *p->heads);
-    p->row = sim_scratch_alloc(trial->scratch, width, sizeof *p->row);
-    if (!p->before || !p->sequence || !p->heads || !p->row) {
+    p->before = sim_scratch_alloc(&p->scratch, sessions->node_count * width, sizeof *p->before);
+    p->sequence = sim_scratch_alloc(&p->scratch, sessions->node_count, sizeof *p->sequence);
+    p->heads = sim_scratch_alloc(&p->scratch, width, sizeof *p->heads);
+    p->row = sim_scratch_alloc(&p->scratch, width, sizeof *p->row);
+    if (p->scratch.exhausted) {
         return false;
     }
     for (uint32_t s = 0; s < width; s++) {
@@ -22,21 +23,6 @@ bool sim_precedence_init(struct sim_precedence *p, const struct sim_sessions *se
         }
     }
     return true;
-}
-
-void sim_precedence_release(struct sim_precedence *p)
-{
-    if (!p->trial) {
-        return;
-    }
-    const size_t width = p->sessions->session_count;
-    struct sim_scratch *scratch = p->trial->scratch;
-    sim_scratch_release(scratch, p->before, p->sessions->node_count * width, sizeof *p->before);
-    sim_scratch_release(scratch, p->sequence, p->sessions->node_count, sizeof *p->sequence);
-    sim_scratch_release(scratch, p->heads, width, sizeof *p->heads);
-    sim_scratch_release(scratch, p->row, width, sizeof *p->row);
-    sim_scratch_release(scratch, p->edges, p->edge_capacity, sizeof *p->edges);
-    *p = (struct sim_precedence){0};
 }
 
 /* ---- Edges ----------------------------------------------------------------------------------- */
@@ -60,7 +46,7 @@ static bool note_edge(struct sim_precedence *p, uint32_t from, uint32_t to, uint
     if (sim_precedes(p, from, to)) {
         return true;
     }
-    if (!sim_scratch_grow(p->trial->scratch, &p->edges, &p->edge_capacity, p->edge_count + 1,
+    if (!sim_scratch_grow(&p->scratch, &p->edges, &p->edge_capacity, p->edge_count + 1,
                           sizeof *p->edges)) {
         return false;
     }
@@ -233,21 +219,13 @@ static bool next_run(const struct sim_sessions *s, uint32_t node, uint32_t *at, 
 {
     const uint32_t key = s->nodes[node].key;
     const uint32_t begin = s->write_starts[key] + *at;
-    uint32_t low = begin;
-    uint32_t high = s->write_starts[key + 1];
-    if (low == high) {
+    const uint32_t left = s->write_starts[key + 1] - begin;
+    if (left == 0) {
         return false;
     }
     const uint32_t session_end = s->starts[s->nodes[s->writes[begin]].session + 1];
-    while (low < high) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (s->writes[middle] < session_end) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    *run = (struct run){.writes = s->writes + begin, .count = low - begin};
+    run->writes = s->writes + begin;
+    run->count = (uint32_t)sim_count_below32(run->writes, left, session_end);
     *at += run->count;
     return true;
 }

@@ -17,6 +17,7 @@ struct sim_edge {
 
 /* All members are the relation's own. */
 struct sim_precedence {
+    struct sim_scratch scratch;
     const struct sim_sessions *sessions;
     struct sim_trial *trial; /* Its steps count nodes that were looked at. */
     uint32_t *before;        /* before[node * sessions + s]: how many nodes of s come before. */
@@ -37,11 +38,11 @@ enum sim_closure {
     SIM_GAVE_UP,     /* No memory or no steps. */
 };
 
-/* The order of the sessions and nothing else. False without memory; it may be released then. */
+/* The order of the sessions and nothing else. False without memory. The caller releases its scratch
+ * in either case. */
 SIM_NODISCARD bool sim_precedence_init(struct sim_precedence *precedence,
                                        const struct sim_sessions *sessions,
                                        struct sim_trial *trial);
-void sim_precedence_release(struct sim_precedence *precedence);
 
 /* Forget all edges but the first `count`, and what followed from them. Close again after it. */
 void sim_precedence_cut(struct sim_precedence *precedence, size_t count);

@@ -20,6 +20,7 @@ struct sorted {
 
 struct blame {
     struct sim_precedence *p;
+    struct sim_scratch *scratch;
     struct sorted out; /* By `from`, */
     struct sorted in;  /* and by `to`. */
     uint32_t *distance;
@@ -34,21 +35,13 @@ struct blame {
 
 static void sort_edges(const struct sim_precedence *p, struct sorted *sorted, bool out)
 {
-    const uint32_t nodes = p->sessions->node_count;
     for (size_t e = 0; e < p->edge_count; e++) {
-        sorted->starts[(out ? p->edges[e].from : p->edges[e].to) + 1]++;
+        sorted->starts[out ? p->edges[e].from : p->edges[e].to]++;
     }
-    for (uint32_t n = 0; n < nodes; n++) {
-        sorted->starts[n + 1] += sorted->starts[n];
+    sim_sizes_to_ends(sorted->starts, p->sessions->node_count);
+    for (size_t e = p->edge_count; e-- > 0;) {
+        sorted->numbers[--sorted->starts[out ? p->edges[e].from : p->edges[e].to]] = (uint32_t)e;
     }
-    for (size_t e = 0; e < p->edge_count; e++) {
-        const uint32_t end = out ? p->edges[e].from : p->edges[e].to;
-        sorted->numbers[sorted->starts[end]++] = (uint32_t)e;
-    }
-    for (uint32_t n = nodes; n > 0; n--) {
-        sorted->starts[n] = sorted->starts[n - 1];
-    }
-    sorted->starts[0] = 0;
 }
 
 /* Reach a node and all that its session puts on the same side of it. */
@@ -93,7 +86,7 @@ static void blame_node(struct blame *b, uint32_t node)
 
 static bool ask(struct blame *b, uint32_t from, uint32_t to, size_t edges)
 {
-    if (!sim_scratch_grow(b->p->trial->scratch, &b->open, &b->open_capacity, b->open_count + 1,
+    if (!sim_scratch_grow(b->scratch, &b->open, &b->open_capacity, b->open_count + 1,
                           sizeof *b->open)) {
         return false;
     }
@@ -206,37 +199,28 @@ void sim_precedence_blame(struct sim_precedence *p, enum sim_closure closure)
         return;
     }
     const size_t nodes = (size_t)p->sessions->node_count + 1;
-    struct sim_scratch *scratch = p->trial->scratch;
+    struct sim_scratch scratch = {.parent = p->trial->scratch};
     struct blame b = {
         .p = p,
-        .out.starts = sim_scratch_alloc(scratch, nodes, sizeof *b.out.starts),
-        .out.numbers = sim_scratch_alloc(scratch, p->edge_count, sizeof *b.out.numbers),
-        .in.starts = sim_scratch_alloc(scratch, nodes, sizeof *b.in.starts),
-        .in.numbers = sim_scratch_alloc(scratch, p->edge_count, sizeof *b.in.numbers),
-        .distance = sim_scratch_alloc(scratch, nodes, sizeof *b.distance),
-        .other_distance = sim_scratch_alloc(scratch, nodes, sizeof *b.other_distance),
-        .by = sim_scratch_alloc(scratch, nodes, sizeof *b.by),
-        .queue = sim_scratch_alloc(scratch, nodes, sizeof *b.queue),
-        .explained = sim_scratch_alloc(scratch, p->edge_count, sizeof *b.explained),
+        .scratch = &scratch,
+        .out.starts = sim_scratch_alloc(&scratch, nodes, sizeof *b.out.starts),
+        .out.numbers = sim_scratch_alloc(&scratch, p->edge_count, sizeof *b.out.numbers),
+        .in.starts = sim_scratch_alloc(&scratch, nodes, sizeof *b.in.starts),
+        .in.numbers = sim_scratch_alloc(&scratch, p->edge_count, sizeof *b.in.numbers),
+        .distance = sim_scratch_alloc(&scratch, nodes, sizeof *b.distance),
+        .other_distance = sim_scratch_alloc(&scratch, nodes, sizeof *b.other_distance),
+        .by = sim_scratch_alloc(&scratch, nodes, sizeof *b.by),
+        .queue = sim_scratch_alloc(&scratch, nodes, sizeof *b.queue),
+        .explained = sim_scratch_alloc(&scratch, p->edge_count, sizeof *b.explained),
     };
-    if (b.out.starts && b.out.numbers && b.in.starts && b.in.numbers && b.distance &&
-        b.other_distance && b.by && b.queue && b.explained) {
+    if (!scratch.exhausted) {
         sort_edges(p, &b.out, true);
         sort_edges(p, &b.in, false);
         if (closure == SIM_CYCLE ? blame_cycle(&b, p->stuck) : blame_overwriting(&b, p->stuck)) {
             (void)answer(&b);
         }
     }
-    sim_scratch_release(scratch, b.out.starts, nodes, sizeof *b.out.starts);
-    sim_scratch_release(scratch, b.out.numbers, p->edge_count, sizeof *b.out.numbers);
-    sim_scratch_release(scratch, b.in.starts, nodes, sizeof *b.in.starts);
-    sim_scratch_release(scratch, b.in.numbers, p->edge_count, sizeof *b.in.numbers);
-    sim_scratch_release(scratch, b.distance, nodes, sizeof *b.distance);
-    sim_scratch_release(scratch, b.other_distance, nodes, sizeof *b.other_distance);
-    sim_scratch_release(scratch, b.by, nodes, sizeof *b.by);
-    sim_scratch_release(scratch, b.queue, nodes, sizeof *b.queue);
-    sim_scratch_release(scratch, b.explained, p->edge_count, sizeof *b.explained);
-    sim_scratch_release(scratch, b.open, b.open_capacity, sizeof *b.open);
+    sim_scratch_release_all(&scratch);
 }
 
 bool sim_precedence_has_no_thin_air(struct sim_precedence *p, const char *anomaly)

@@ -33,7 +33,7 @@ static bool is_decided(const struct sim_precedence *p)
     const size_t keys = s->history->value_count;
     uint32_t *latest = sim_scratch_alloc(s->scratch, keys, sizeof *latest);
     const bool decided = latest && orders_all_writes(p, latest);
-    sim_scratch_release(s->scratch, latest, keys, sizeof *latest);
+    sim_scratch_release(s->scratch, latest);
     return decided;
 }
 
@@ -120,8 +120,7 @@ static void try_sequential(struct sim_trial *trial)
     if (sim_sessions_init(&sessions, trial) && sim_precedence_init(&precedence, &sessions, trial)) {
         judge(&precedence);
     }
-    sim_precedence_release(&precedence);
-    sim_sessions_release(&sessions);
+    sim_scratch_release_all(&precedence.scratch);
 }
 
 void sim_check_sequential(const struct sim_history *history, const struct sim_budget *budget,

@@ -3,6 +3,7 @@
 /* While the edges are made. */
 struct lists {
     struct sim_precedence *p;
+    struct sim_scratch *scratch;
     uint32_t *longest; /* By key: the node of a longest read plus 1; 0: none. */
     uint32_t *appends; /* Of the list at hand: who appended each element. */
     size_t append_capacity;
@@ -39,7 +40,7 @@ static enum sim_lists find_appends(struct lists *l, uint32_t read)
 {
     const struct sim_sessions *s = l->p->sessions;
     const size_t length = length_of(s, read);
-    if (!sim_scratch_grow(s->scratch, &l->appends, &l->append_capacity, length,
+    if (!sim_scratch_grow(l->scratch, &l->appends, &l->append_capacity, length,
                           sizeof *l->appends)) {
         return SIM_LISTS_OUT_OF_MEMORY;
     }
@@ -118,28 +119,21 @@ static enum sim_lists order_reads(struct lists *l, uint32_t key, uint32_t longes
 static void group_reads(struct lists *l, uint32_t *reads, uint32_t *starts)
 {
     const struct sim_sessions *s = l->p->sessions;
-    const size_t keys = s->history->value_count;
     for (uint32_t n = 0; n < s->node_count; n++) {
         if (is_read(s, n)) {
             uint32_t *longest = &l->longest[s->nodes[n].key];
             if (!*longest || length_of(s, n) > length_of(s, *longest - 1)) {
                 *longest = n + 1;
             }
-            starts[s->nodes[n].key + 1]++;
+            starts[s->nodes[n].key]++;
         }
     }
-    for (size_t k = 0; k < keys; k++) {
-        starts[k + 1] += starts[k];
-    }
-    for (uint32_t n = 0; n < s->node_count; n++) {
+    sim_sizes_to_ends(starts, s->history->value_count);
+    for (uint32_t n = s->node_count; n-- > 0;) {
         if (is_read(s, n)) {
-            reads[starts[s->nodes[n].key]++] = n;
+            reads[--starts[s->nodes[n].key]] = n;
         }
     }
-    for (size_t k = keys; k > 0; k--) {
-        starts[k] = starts[k - 1];
-    }
-    starts[0] = 0;
 }
 
 static enum sim_lists order(struct lists *l, uint32_t *reads, uint32_t *starts)
@@ -161,26 +155,24 @@ static enum sim_lists order(struct lists *l, uint32_t *reads, uint32_t *starts)
 enum sim_lists sim_sequential_lists(struct sim_precedence *p)
 {
     const struct sim_sessions *s = p->sessions;
+    struct sim_scratch scratch = {.parent = s->scratch};
     const size_t keys = s->history->value_count;
     const size_t given = p->edge_count;
     struct lists l = {
         .p = p,
-        .longest = sim_scratch_alloc(s->scratch, keys, sizeof *l.longest),
-        .listed = sim_scratch_alloc(s->scratch, s->node_count, sizeof *l.listed),
+        .scratch = &scratch,
+        .longest = sim_scratch_alloc(&scratch, keys, sizeof *l.longest),
+        .listed = sim_scratch_alloc(&scratch, s->node_count, sizeof *l.listed),
     };
-    uint32_t *reads = sim_scratch_alloc(s->scratch, s->node_count, sizeof *reads);
-    uint32_t *starts = sim_scratch_alloc(s->scratch, keys + 1, sizeof *starts);
+    uint32_t *reads = sim_scratch_alloc(&scratch, s->node_count, sizeof *reads);
+    uint32_t *starts = sim_scratch_alloc(&scratch, keys + 1, sizeof *starts);
     enum sim_lists answer = SIM_LISTS_OUT_OF_MEMORY;
-    if (l.longest && l.listed && reads && starts) {
+    if (!scratch.exhausted) {
         answer = order(&l, reads, starts);
         if (answer == SIM_LISTS_AMBIGUOUS) {
             sim_precedence_cut(p, given);
         }
     }
-    sim_scratch_release(s->scratch, reads, s->node_count, sizeof *reads);
-    sim_scratch_release(s->scratch, starts, keys + 1, sizeof *starts);
-    sim_scratch_release(s->scratch, l.longest, keys, sizeof *l.longest);
-    sim_scratch_release(s->scratch, l.listed, s->node_count, sizeof *l.listed);
-    sim_scratch_release(s->scratch, l.appends, l.append_capacity, sizeof *l.appends);
+    sim_scratch_release_all(&scratch);
     return answer;
 }

@@ -122,7 +122,7 @@ static bool seen_grow(struct sim_sequential *x)
             slots[2 * slot + 1] = old[1];
         }
     }
-    sim_scratch_release(x->trial->scratch, x->seen, 2 * x->seen_slots, sizeof *slots);
+    sim_scratch_release(x->trial->scratch, x->seen);
     x->seen = slots;
     x->seen_slots = wanted;
     return true;

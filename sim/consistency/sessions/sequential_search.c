@@ -71,10 +71,7 @@ static bool set_up(struct sim_sequential *x)
     struct sim_scratch *scratch = x->trial->scratch;
     const size_t nodes = x->s->node_count;
     const size_t keys = x->s->history->value_count;
-    x->slot_count = 16;
-    while (x->slot_count < 2 * (2 * nodes + keys)) {
-        x->slot_count *= 2;
-    }
+    x->slot_count = sim_power_of_two(2 * (2 * nodes + keys), 16);
     x->calls = sim_scratch_alloc(scratch, nodes, sizeof *x->calls);
     x->heads = sim_scratch_alloc(scratch, x->s->session_count, sizeof *x->heads);
     x->furthest = sim_scratch_alloc(scratch, x->s->session_count, sizeof *x->furthest);
@@ -95,28 +92,6 @@ static bool set_up(struct sim_sequential *x)
     const uint32_t initial = sim_machine_initial(&x->machine);
     sim_sequential_begin(x, initial);
     return initial != SIM_STATE_NO_MEMORY;
-}
-
-static void take_down(struct sim_sequential *x)
-{
-    struct sim_scratch *scratch = x->trial->scratch;
-    const size_t nodes = x->s->node_count;
-    const size_t keys = x->s->history->value_count;
-    sim_machine_release(&x->machine);
-    sim_scratch_release(scratch, x->calls, nodes, sizeof *x->calls);
-    sim_scratch_release(scratch, x->heads, x->s->session_count, sizeof *x->heads);
-    sim_scratch_release(scratch, x->furthest, x->s->session_count, sizeof *x->furthest);
-    sim_scratch_release(scratch, x->states, keys, sizeof *x->states);
-    sim_scratch_release(scratch, x->slot_states, x->slot_count, sizeof *x->slot_states);
-    sim_scratch_release(scratch, x->slot_keys, x->slot_count, sizeof *x->slot_keys);
-    sim_scratch_release(scratch, x->demand, x->slot_count, sizeof *x->demand);
-    sim_scratch_release(scratch, x->supply, x->slot_count, sizeof *x->supply);
-    sim_scratch_release(scratch, x->current, keys, sizeof *x->current);
-    sim_scratch_release(scratch, x->moves, keys, sizeof *x->moves);
-    sim_scratch_release(scratch, x->resets, keys, sizeof *x->resets);
-    sim_scratch_release(scratch, x->seen, 2 * x->seen_slots, sizeof *x->seen);
-    sim_scratch_release(scratch, x->trail, nodes, sizeof *x->trail);
-    sim_scratch_release(scratch, x->frames, x->frame_capacity, sizeof *x->frames);
 }
 
 /* ---- The answer ------------------------------------------------------------------------------ */
@@ -158,5 +133,4 @@ void sim_sequential_search(struct sim_precedence *p)
                               SIM_HISTORY_NOTHING);
         }
     }
-    take_down(&x);
 }

@@ -126,14 +126,10 @@ static size_t count_sights(const struct making *m)
     return sights;
 }
 
-static bool look(struct making *m)
+static bool look(struct making *m, struct sim_scratch *scratch)
 {
-    m->seen_slots = 16;
-    const size_t sights = count_sights(m);
-    while (m->seen_slots < 2 * sights) {
-        m->seen_slots *= 2;
-    }
-    m->seen = sim_scratch_alloc(m->trial->scratch, m->seen_slots, sizeof *m->seen);
+    m->seen_slots = sim_power_of_two(2 * count_sights(m), 16);
+    m->seen = sim_scratch_alloc(scratch, m->seen_slots, sizeof *m->seen);
     for (size_t i = 0; m->seen && i < m->history->count; i++) {
         if (tells(m, i)) {
             see_through(m, &m->history->operations[i]);
@@ -211,46 +207,34 @@ static void fill(struct sim_sessions *s, struct making *m)
 
 static bool make(struct sim_sessions *s, struct making *m)
 {
-    struct sim_scratch *scratch = s->scratch;
+    struct sim_scratch scratch = {.parent = s->scratch};
     const size_t count = s->history->count;
     const size_t processes = s->history->process_count;
-    m->session_of = sim_scratch_alloc(scratch, count, sizeof *m->session_of);
-    m->last = sim_scratch_alloc(scratch, processes, sizeof *m->last);
-    m->own = sim_scratch_alloc(scratch, processes, sizeof *m->own);
-    m->sizes = sim_scratch_alloc(scratch, count, sizeof *m->sizes);
-    m->parent_sizes = sim_scratch_alloc(scratch, count, sizeof *m->parent_sizes);
-    const bool good = look(m) && m->session_of && m->last && m->own && m->sizes && m->parent_sizes;
+    m->session_of = sim_scratch_alloc(&scratch, count, sizeof *m->session_of);
+    m->last = sim_scratch_alloc(&scratch, processes, sizeof *m->last);
+    m->own = sim_scratch_alloc(&scratch, processes, sizeof *m->own);
+    m->sizes = sim_scratch_alloc(&scratch, count, sizeof *m->sizes);
+    m->parent_sizes = sim_scratch_alloc(&scratch, count, sizeof *m->parent_sizes);
+    const bool good = look(m, &scratch) && !scratch.exhausted;
     if (good) {
         assign(s, m);
         fill(s, m);
     }
-    sim_scratch_release(scratch, m->seen, m->seen_slots, sizeof *m->seen);
-    sim_scratch_release(scratch, m->session_of, count, sizeof *m->session_of);
-    sim_scratch_release(scratch, m->last, processes, sizeof *m->last);
-    sim_scratch_release(scratch, m->own, processes, sizeof *m->own);
-    sim_scratch_release(scratch, m->sizes, count, sizeof *m->sizes);
-    sim_scratch_release(scratch, m->parent_sizes, count, sizeof *m->parent_sizes);
+    sim_scratch_release_all(&scratch);
     return good;
 }
 
 static void group_writes(struct sim_sessions *s)
 {
-    const size_t values = s->history->value_count;
     for (uint32_t n = 0; n < s->node_count; n++) {
-        s->write_starts[s->nodes[n].key + 1] += s->nodes[n].writes;
+        s->write_starts[s->nodes[n].key] += s->nodes[n].writes;
     }
-    for (size_t v = 0; v < values; v++) {
-        s->write_starts[v + 1] += s->write_starts[v];
-    }
-    for (uint32_t n = 0; n < s->node_count; n++) {
+    sim_sizes_to_ends(s->write_starts, s->history->value_count);
+    for (uint32_t n = s->node_count; n-- > 0;) {
         if (s->nodes[n].writes) {
-            s->writes[s->write_starts[s->nodes[n].key]++] = n;
+            s->writes[--s->write_starts[s->nodes[n].key]] = n;
         }
     }
-    for (size_t v = values; v > 0; v--) {
-        s->write_starts[v] = s->write_starts[v - 1];
-    }
-    s->write_starts[0] = 0;
 }
 
 bool sim_sessions_init(struct sim_sessions *s, const struct sim_trial *trial)
@@ -259,12 +243,12 @@ bool sim_sessions_init(struct sim_sessions *s, const struct sim_trial *trial)
     *s = (struct sim_sessions){.history = trial->history,
                                .scratch = trial->scratch,
                                .unresolved = SIM_NODE_NOTHING,
-                               .missed = SIM_NODE_NOTHING,
-                               .capacity = trial->history->count + 1};
-    s->nodes = sim_scratch_alloc(s->scratch, s->capacity, sizeof *s->nodes);
-    s->starts = sim_scratch_alloc(s->scratch, s->capacity, sizeof *s->starts);
-    s->parents = sim_scratch_alloc(s->scratch, s->capacity, sizeof *s->parents);
-    s->writes = sim_scratch_alloc(s->scratch, s->capacity, sizeof *s->writes);
+                               .missed = SIM_NODE_NOTHING};
+    const size_t room = trial->history->count + 1;
+    s->nodes = sim_scratch_alloc(s->scratch, room, sizeof *s->nodes);
+    s->starts = sim_scratch_alloc(s->scratch, room, sizeof *s->starts);
+    s->parents = sim_scratch_alloc(s->scratch, room, sizeof *s->parents);
+    s->writes = sim_scratch_alloc(s->scratch, room, sizeof *s->writes);
     s->write_starts = sim_scratch_alloc(s->scratch, keys + 1, sizeof *s->write_starts);
     struct making m = {.trial = trial,
                        .history = trial->history,
@@ -275,22 +259,6 @@ bool sim_sessions_init(struct sim_sessions *s, const struct sim_trial *trial)
         group_writes(s);
         good = sim_sessions_resolve(s, m.grows);
     }
-    sim_scratch_release(s->scratch, m.grows, keys, sizeof *m.grows);
+    sim_scratch_release(s->scratch, m.grows);
     return good;
-}
-
-void sim_sessions_release(struct sim_sessions *s)
-{
-    if (!s->scratch) {
-        return;
-    }
-    sim_scratch_release(s->scratch, s->nodes, s->capacity, sizeof *s->nodes);
-    sim_scratch_release(s->scratch, s->starts, s->capacity, sizeof *s->starts);
-    sim_scratch_release(s->scratch, s->parents, s->capacity, sizeof *s->parents);
-    sim_scratch_release(s->scratch, s->writes, s->capacity, sizeof *s->writes);
-    sim_scratch_release(s->scratch, s->write_starts, s->history->value_count + 1,
-                        sizeof *s->write_starts);
-    sim_scratch_release(s->scratch, s->slots, s->slot_count, sizeof *s->slots);
-    sim_scratch_release(s->scratch, s->slot_several, s->slot_count, sizeof *s->slot_several);
-    *s = (struct sim_sessions){0};
 }

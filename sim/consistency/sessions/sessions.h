@@ -46,13 +46,11 @@ struct sim_sessions {
     uint32_t *slots;    /* Open addressing by key and value: a node that writes it plus 1, or 0. */
     bool *slot_several; /* Others write it, too. */
     size_t slot_count;
-    size_t capacity; /* Of the arrays by node or by session. */
 };
 
-/* The sessions of the trial's part of the history. False without memory; it may be released
- * then, too. */
+/* The sessions of the trial's part of the history. They last until the trial ends. False without
+ * memory. */
 SIM_NODISCARD bool sim_sessions_init(struct sim_sessions *sessions, const struct sim_trial *trial);
-void sim_sessions_release(struct sim_sessions *sessions);
 
 /* The node that writes `value` under `key`; SIM_SOURCE_UNKNOWN: several; SIM_SOURCE_NOWHERE. */
 uint32_t sim_sessions_writer(const struct sim_sessions *sessions, uint32_t key, uint32_t value);

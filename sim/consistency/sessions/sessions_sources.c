@@ -141,10 +141,7 @@ void sim_sessions_forget_untold(struct sim_sessions *s)
 bool sim_sessions_resolve(struct sim_sessions *s, const bool *grows)
 {
     const uint32_t object = s->history->object;
-    s->slot_count = 16;
-    while (s->slot_count < 2 * (size_t)s->node_count) {
-        s->slot_count *= 2;
-    }
+    s->slot_count = sim_power_of_two(2 * (size_t)s->node_count, 16);
     s->slots = sim_scratch_alloc(s->scratch, s->slot_count, sizeof *s->slots);
     s->slot_several = sim_scratch_alloc(s->scratch, s->slot_count, sizeof *s->slot_several);
     const bool good = s->slots && s->slot_several;

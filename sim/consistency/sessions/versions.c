@@ -11,14 +11,6 @@ bool sim_versions_add(struct sim_versions *v, uint32_t from, uint32_t to, uint32
     return true;
 }
 
-void sim_versions_release(struct sim_versions *v)
-{
-    if (v->trial) {
-        sim_scratch_release(v->trial->scratch, v->edges, v->edge_capacity, sizeof *v->edges);
-    }
-    *v = (struct sim_versions){0};
-}
-
 /* While an order is sought. */
 struct ordering {
     const struct sim_versions *v;
@@ -34,19 +26,13 @@ static void sort_edges(struct ordering *o)
 {
     const struct sim_versions *v = o->v;
     for (size_t e = 0; e < v->edge_count; e++) {
-        o->starts[v->edges[e].from + 1]++;
+        o->starts[v->edges[e].from]++;
         o->before[v->edges[e].to]++;
     }
-    for (uint32_t n = 0; n < o->nodes; n++) {
-        o->starts[n + 1] += o->starts[n];
+    sim_sizes_to_ends(o->starts, o->nodes);
+    for (size_t e = v->edge_count; e-- > 0;) {
+        o->numbers[--o->starts[v->edges[e].from]] = (uint32_t)e;
     }
-    for (size_t e = 0; e < v->edge_count; e++) {
-        o->numbers[o->starts[v->edges[e].from]++] = (uint32_t)e;
-    }
-    for (uint32_t n = o->nodes; n > 0; n--) {
-        o->starts[n] = o->starts[n - 1];
-    }
-    o->starts[0] = 0;
 }
 
 /* Remove nodes without predecessors repeatedly (Kahn 1962). The remaining ones contain a cycle, and
@@ -120,15 +106,15 @@ static void blame_cycle(struct ordering *o, uint32_t node)
 
 enum sim_versions_answer sim_versions_order(struct sim_versions *v)
 {
-    struct sim_scratch *scratch = v->trial->scratch;
+    struct sim_scratch scratch = {.parent = v->trial->scratch};
     struct ordering o = {.v = v, .nodes = 2 * v->sessions->node_count};
-    o.starts = sim_scratch_alloc(scratch, (size_t)o.nodes + 1, sizeof *o.starts);
-    o.numbers = sim_scratch_alloc(scratch, v->edge_count, sizeof *o.numbers);
-    o.before = sim_scratch_alloc(scratch, o.nodes, sizeof *o.before);
-    o.queue = sim_scratch_alloc(scratch, o.nodes, sizeof *o.queue);
-    o.by = sim_scratch_alloc(scratch, o.nodes, sizeof *o.by);
+    o.starts = sim_scratch_alloc(&scratch, (size_t)o.nodes + 1, sizeof *o.starts);
+    o.numbers = sim_scratch_alloc(&scratch, v->edge_count, sizeof *o.numbers);
+    o.before = sim_scratch_alloc(&scratch, o.nodes, sizeof *o.before);
+    o.queue = sim_scratch_alloc(&scratch, o.nodes, sizeof *o.queue);
+    o.by = sim_scratch_alloc(&scratch, o.nodes, sizeof *o.by);
     enum sim_versions_answer answer = SIM_VERSIONS_NO_MEMORY;
-    if (o.starts && o.numbers && o.before && o.queue && o.by) {
+    if (!scratch.exhausted) {
         sort_edges(&o);
         const uint32_t node = find_cycle(&o);
         answer = node == SIM_NODE_NOTHING ? SIM_VERSIONS_ORDERED : SIM_VERSIONS_CYCLE;
@@ -137,10 +123,6 @@ enum sim_versions_answer sim_versions_order(struct sim_versions *v)
         }
     }
     v->trial->steps += v->edge_count;
-    sim_scratch_release(scratch, o.starts, (size_t)o.nodes + 1, sizeof *o.starts);
-    sim_scratch_release(scratch, o.numbers, v->edge_count, sizeof *o.numbers);
-    sim_scratch_release(scratch, o.before, o.nodes, sizeof *o.before);
-    sim_scratch_release(scratch, o.queue, o.nodes, sizeof *o.queue);
-    sim_scratch_release(scratch, o.by, o.nodes, sizeof *o.by);
+    sim_scratch_release_all(&scratch);
     return answer;
 }

@@ -35,6 +35,5 @@ enum sim_versions_answer { SIM_VERSIONS_ORDERED, SIM_VERSIONS_CYCLE, SIM_VERSION
 
 /* Is there an order that keeps all edges? If not, a short cycle is blamed. */
 enum sim_versions_answer sim_versions_order(struct sim_versions *versions);
-void sim_versions_release(struct sim_versions *versions);
 
 #endif

@@ -268,9 +268,5 @@ void sim_bank_check(const struct sim_txn_history *history, uint32_t model,
         (void)snprintf(result->detail, sizeof result->detail,
                        "out of memory before the first step");
     }
-    sim_machine_release(&b.machine);
-    sim_scratch_release(&b.scratch, b.keep, count, sizeof *b.keep);
-    sim_scratch_release(&b.scratch, b.kept, count, sizeof *b.kept);
-    sim_scratch_release(&b.scratch, b.balances, words, sizeof *b.balances);
-    sim_scratch_release(&b.scratch, b.calls, 2 * count, sizeof *b.calls);
+    sim_scratch_release_all(&b.scratch);
 }

@@ -150,7 +150,7 @@ struct sim_txn_history {
     uint32_t *element_slots, *key_slots; /* Open addressing: a number plus 1, or 0. */
     uint32_t txn_count, operation_count, element_count, key_count, item_count;
     size_t txn_capacity, operation_capacity, element_capacity, key_capacity, item_capacity;
-    uint32_t element_slot_count, key_slot_count;
+    size_t element_slot_count, key_slot_count;
     uint32_t positions;
     uint32_t twice_first, twice_second; /* Operations that wrote the same value, or NONE. */
     uint32_t current;                   /* The transaction that operations go to. */
@@ -230,11 +230,9 @@ void sim_txn_check(const struct sim_txn_history *history, uint32_t model,
                    const struct sim_budget *budget, struct sim_consistency_result *result,
                    struct sim_txn_witness *witness);
 
-/* Describe a step of a cycle, "T1 read key 1 without the 5 that T2 appended"; a witness that is no
- * cycle; a transaction, "append 1 5, read 2 [1 2]". Transactions are called "T" and their number.
- * Texts are cut if they do not fit. */
-void sim_txn_step_words(const struct sim_txn_history *history, const struct sim_txn_step *step,
-                        char *text, size_t size_bytes);
+/* Describe a witness, "T1 read key 1 without the 5 that T2 appended", or a transaction, "append 1
+ * 5, read 2 [1 2]". Transactions are called "T" and their number. Texts are cut if they do not fit.
+ */
 void sim_txn_witness_words(const struct sim_txn_history *history,
                            const struct sim_txn_witness *witness, char *text, size_t size_bytes);
 void sim_txn_words(const struct sim_txn_history *history, uint32_t txn, char *text,

@@ -13,21 +13,6 @@ static uint32_t extra_order(uint32_t wanted)
     return wanted & realtime ? SIM_TXN_REALTIME : wanted & process ? SIM_TXN_PROCESS : SIM_TXN_WW;
 }
 
-static void release(struct txn_search *s)
-{
-    const struct sim_txn_history *h = s->history;
-    struct sim_scratch *scratch = &s->scratch;
-    sim_scratch_release(scratch, s->orders, h->key_count, sizeof *s->orders);
-    sim_scratch_release(scratch, s->distinct, h->element_count, sizeof *s->distinct);
-    sim_scratch_release(scratch, s->places, h->element_count, sizeof *s->places);
-    sim_scratch_release(scratch, s->parents, h->element_count, sizeof *s->parents);
-    sim_scratch_release(scratch, s->reader_starts, (size_t)s->reader_slots + 1,
-                        sizeof *s->reader_starts);
-    sim_scratch_release(scratch, s->readers, h->operation_count, sizeof *s->readers);
-    sim_scratch_release(scratch, s->proof, h->txn_count, sizeof *s->proof);
-    txn_graph_release(s, &s->graph);
-}
-
 /* Transactions that show that no order of versions is right; NULL without memory. */
 static void keep_proof(const struct txn_search *s, struct sim_consistency_result *result)
 {
@@ -48,8 +33,11 @@ static void keep_witness(const struct txn_search *s, struct sim_consistency_resu
                          struct sim_txn_witness *witness)
 {
     *witness = s->local.anomaly < SIM_TXN_ANOMALY_COUNT ? s->local : s->cycle;
-    if (witness->steps != s->cycle.steps) {
-        free(s->cycle.steps);
+    if (witness->steps) { /* They must outlive the search. */
+        const size_t size_bytes = witness->step_count * sizeof *witness->steps;
+        void *copy = malloc(size_bytes);
+        witness->steps = copy ? memcpy(copy, witness->steps, size_bytes) : NULL;
+        witness->step_count = copy ? witness->step_count : 0;
     }
     const uint32_t count = witness->step_count;
     if (witness->anomaly == SIM_TXN_ANOMALY_COUNT) {
@@ -59,27 +47,22 @@ static void keep_witness(const struct txn_search *s, struct sim_consistency_resu
         keep_proof(s, result);
         return;
     }
-    uint64_t *sorted = malloc(2 * ((size_t)count + 2) * sizeof *sorted);
-    if (!sorted) {
+    uint32_t *txns = malloc(((size_t)count + 2) * sizeof *txns);
+    if (!txns) {
         return;
     }
     uint32_t used = 0;
     for (uint32_t i = 0; i < count; i++) {
-        sorted[used++] = witness->steps[i].from;
+        txns[used++] = witness->steps[i].from;
     }
     for (uint32_t i = 0; count == 0 && i < 2; i++) {
         const bool again = i == 1 && witness->txns[1] == witness->txns[0];
         if (witness->txns[i] != SIM_TXN_NONE && !again) {
-            sorted[used++] = witness->txns[i];
+            txns[used++] = witness->txns[i];
         }
     }
-    sim_sort_u64(sorted, sorted + used, used);
-    uint32_t *places = (uint32_t *)(sorted + used); /* The spare half. */
-    for (uint32_t i = 0; i < used; i++) {
-        places[i] = (uint32_t)sorted[i];
-    }
-    (void)sim_consistency_witness(result, places, used); /* Without memory there is none. */
-    free(sorted);
+    (void)sim_consistency_witness(result, txns, used); /* Without memory there is none. */
+    free(txns);
 }
 
 static void name_anomalies(const struct txn_search *s, struct sim_consistency_result *result)
@@ -130,5 +113,5 @@ void sim_txn_check(const struct sim_txn_history *h, uint32_t model, const struct
                            s.steps);
         }
     }
-    release(&s);
+    sim_scratch_release_all(&s.scratch);
 }

@@ -203,10 +203,10 @@ static bool insert(struct completing *s, uint32_t version, uint32_t key)
 static bool insert_all(struct completing *s)
 {
     struct txn_polygraph *p = s->polygraph;
-    struct sim_scratch *scratch = &p->search->scratch;
+    struct sim_scratch scratch = {.parent = &p->search->scratch};
     const uint32_t count = p->version_count;
-    uint64_t *items = sim_scratch_alloc(scratch, (size_t)count * 2, sizeof *items);
-    uint32_t *keys = sim_scratch_alloc(scratch, count, sizeof *keys);
+    uint64_t *items = sim_scratch_alloc(&scratch, (size_t)count * 2, sizeof *items);
+    uint32_t *keys = sim_scratch_alloc(&scratch, count, sizeof *keys);
     bool fine = items && keys;
     for (uint32_t key = 0; fine && key < p->key_count; key++) {
         s->last[key] = SIM_TXN_NONE;
@@ -222,8 +222,7 @@ static bool insert_all(struct completing *s)
     for (uint32_t i = 0; fine && i < count; i++) {
         fine = insert(s, (uint32_t)items[i], keys[(uint32_t)items[i]]);
     }
-    sim_scratch_release(scratch, items, (size_t)count * 2, sizeof *items);
-    sim_scratch_release(scratch, keys, count, sizeof *keys);
+    sim_scratch_release_all(&scratch);
     return fine;
 }
 
@@ -233,14 +232,14 @@ bool txn_complete(struct txn_polygraph *p, bool known, uint32_t pair[2])
     if (!known && !txn_sort_nodes(p)) {
         return false;
     }
-    struct sim_scratch *scratch = &p->search->scratch;
+    struct sim_scratch scratch = {.parent = &p->search->scratch};
     const uint32_t n = p->node_count, before = p->inferred_count;
     struct completing s = {.polygraph = p, .known = known, .pair = pair};
-    uint32_t *const arrays = sim_scratch_alloc(scratch, (size_t)n * 5, sizeof *arrays);
-    s.met = sim_scratch_alloc(scratch, (size_t)n * 3, sizeof *s.met);
-    s.before = sim_scratch_alloc(scratch, p->version_count, sizeof *s.before);
-    s.last = sim_scratch_alloc(scratch, p->key_count, sizeof *s.last);
-    bool fine = arrays && s.met && s.before && s.last;
+    uint32_t *const arrays = sim_scratch_alloc(&scratch, (size_t)n * 5, sizeof *arrays);
+    s.met = sim_scratch_alloc(&scratch, (size_t)n * 3, sizeof *s.met);
+    s.before = sim_scratch_alloc(&scratch, p->version_count, sizeof *s.before);
+    s.last = sim_scratch_alloc(&scratch, p->key_count, sizeof *s.last);
+    bool fine = !scratch.exhausted;
     if (fine) {
         s.places = arrays;
         s.nodes = arrays + n;
@@ -252,9 +251,6 @@ bool txn_complete(struct txn_polygraph *p, bool known, uint32_t pair[2])
         fine = insert_all(&s);
     }
     txn_forget(p, before);
-    sim_scratch_release(scratch, arrays, (size_t)n * 5, sizeof *arrays);
-    sim_scratch_release(scratch, s.met, (size_t)n * 3, sizeof *s.met);
-    sim_scratch_release(scratch, s.before, p->version_count, sizeof *s.before);
-    sim_scratch_release(scratch, s.last, p->key_count, sizeof *s.last);
+    sim_scratch_release_all(&scratch);
     return fine;
 }

@@ -74,12 +74,13 @@ static void walk_from(struct walk *w, uint32_t root)
 uint32_t txn_components(struct txn_search *s, const struct txn_graph *g, uint32_t mask,
                         uint32_t *component)
 {
+    struct sim_scratch scratch = {.parent = &s->scratch};
     const uint32_t n = g->node_count;
     struct walk w = {.graph = g, .mask = mask, .component = component};
-    w.visits = sim_scratch_alloc(&s->scratch, n, sizeof *w.visits);
-    w.path = sim_scratch_alloc(&s->scratch, n, sizeof *w.path);
-    w.open = sim_scratch_alloc(&s->scratch, n, sizeof *w.open);
-    if (w.visits && w.path && w.open && txn_spend(s, g->edge_count)) {
+    w.visits = sim_scratch_alloc(&scratch, n, sizeof *w.visits);
+    w.path = sim_scratch_alloc(&scratch, n, sizeof *w.path);
+    w.open = sim_scratch_alloc(&scratch, n, sizeof *w.open);
+    if (!scratch.exhausted && txn_spend(s, g->edge_count)) {
         for (uint32_t node = 0; node < n; node++) {
             component[node] = SIM_TXN_NONE;
         }
@@ -89,8 +90,6 @@ uint32_t txn_components(struct txn_search *s, const struct txn_graph *g, uint32_
             }
         }
     }
-    sim_scratch_release(&s->scratch, w.visits, n, sizeof *w.visits);
-    sim_scratch_release(&s->scratch, w.path, n, sizeof *w.path);
-    sim_scratch_release(&s->scratch, w.open, n, sizeof *w.open);
+    sim_scratch_release_all(&scratch);
     return w.components;
 }

@@ -16,6 +16,7 @@
 
 struct part {
     struct txn_search *search;
+    struct sim_scratch scratch;
     struct txn_graph graph; /* Of one component, nodes numbered from 0. */
     struct txn_graph twice; /* Node 2 v: reached by no rw edge; 2 v + 1: reached by one. */
     uint32_t *nodes;        /* The transaction of each. */
@@ -127,7 +128,7 @@ static void keep(struct part *p, const struct terrain *terrain, uint32_t anomaly
     if (closing) {
         steps[length] = step_of(p, to, closing, shift);
     }
-    sim_scratch_release(&s->scratch, s->cycle.steps, s->cycle.step_count, sizeof *steps);
+    sim_scratch_release(&s->scratch, s->cycle.steps);
     s->cycle = (struct sim_txn_witness){
         anomaly, {SIM_TXN_NONE, SIM_TXN_NONE}, SIM_TXN_NONE, SIM_TXN_NONE, steps, count};
 }
@@ -260,7 +261,7 @@ static void find_family(struct part *p, uint32_t extra, uint32_t first)
 
 static bool part_alloc(struct part *p, uint32_t node_count)
 {
-    struct sim_scratch *scratch = &p->search->scratch;
+    struct sim_scratch *scratch = &p->scratch;
     const size_t twice = (size_t)node_count * 2;
     p->component = sim_scratch_alloc(scratch, twice, sizeof(uint32_t));
     p->seen = sim_scratch_alloc(scratch, twice, sizeof(uint32_t));
@@ -268,21 +269,7 @@ static bool part_alloc(struct part *p, uint32_t node_count)
     p->parent_edge = sim_scratch_alloc(scratch, twice, sizeof(uint32_t));
     p->queue = sim_scratch_alloc(scratch, twice + 1, sizeof(uint32_t));
     p->depth = sim_scratch_alloc(scratch, twice, sizeof(uint32_t));
-    return p->component && p->seen && p->parent && p->parent_edge && p->queue && p->depth;
-}
-
-static void part_release(struct part *p, uint32_t node_count)
-{
-    struct sim_scratch *scratch = &p->search->scratch;
-    const size_t twice = (size_t)node_count * 2;
-    sim_scratch_release(scratch, p->component, twice, sizeof(uint32_t));
-    sim_scratch_release(scratch, p->seen, twice, sizeof(uint32_t));
-    sim_scratch_release(scratch, p->parent, twice, sizeof(uint32_t));
-    sim_scratch_release(scratch, p->parent_edge, twice, sizeof(uint32_t));
-    sim_scratch_release(scratch, p->queue, twice + 1, sizeof(uint32_t));
-    sim_scratch_release(scratch, p->depth, twice, sizeof(uint32_t));
-    txn_graph_release(p->search, &p->graph);
-    txn_graph_release(p->search, &p->twice);
+    return !scratch->exhausted;
 }
 
 /* The edges inside of a component: between the same two the first from data, which is the
@@ -353,7 +340,7 @@ static void fill_twice(struct part *p)
 static bool judge(struct txn_search *s, uint32_t *nodes, uint32_t node_count,
                   const uint32_t *component, uint32_t *local, uint32_t extra)
 {
-    struct part p = {.search = s, .nodes = nodes};
+    struct part p = {.search = s, .scratch.parent = &s->scratch, .nodes = nodes};
     for (uint32_t v = 0; v < node_count; v++) {
         local[nodes[v]] = v;
     }
@@ -374,7 +361,9 @@ static bool judge(struct txn_search *s, uint32_t *nodes, uint32_t node_count,
             s->component_fn(s->component_context, p.found);
         }
     }
-    part_release(&p, node_count);
+    sim_scratch_release_all(&p.scratch);
+    txn_graph_release(s, &p.graph);
+    txn_graph_release(s, &p.twice);
     return fine;
 }
 
@@ -397,21 +386,19 @@ static void shorten(struct txn_search *s, uint32_t *nodes, uint32_t *component, 
 bool txn_find_cycles(struct txn_search *s, uint32_t extra)
 {
     const uint32_t n = s->graph.node_count;
-    struct sim_scratch *scratch = &s->scratch;
-    uint32_t *component = sim_scratch_alloc(scratch, n, sizeof *component);
-    uint32_t *local = sim_scratch_alloc(scratch, n, sizeof *local);
-    uint32_t *nodes = sim_scratch_alloc(scratch, n, sizeof *nodes);
-    uint32_t *starts = sim_scratch_alloc(scratch, (size_t)n + 2, sizeof *starts);
-    bool fine = component && local && nodes && starts;
+    struct sim_scratch scratch = {.parent = &s->scratch};
+    uint32_t *component = sim_scratch_alloc(&scratch, n, sizeof *component);
+    uint32_t *local = sim_scratch_alloc(&scratch, n, sizeof *local);
+    uint32_t *nodes = sim_scratch_alloc(&scratch, n, sizeof *nodes);
+    uint32_t *starts = sim_scratch_alloc(&scratch, (size_t)n + 2, sizeof *starts);
+    bool fine = !scratch.exhausted;
     const uint32_t count = fine ? txn_components(s, &s->graph, UINT32_MAX, component) : 0;
     for (uint32_t v = 0; count > 0 && v < n; v++) {
-        starts[component[v] + 2]++;
+        starts[component[v]]++;
     }
-    for (uint32_t c = 0; c < count; c++) {
-        starts[c + 2] += starts[c + 1];
-    }
-    for (uint32_t v = 0; count > 0 && v < n; v++) {
-        nodes[starts[component[v] + 1]++] = v;
+    sim_sizes_to_ends(starts, count);
+    for (uint32_t v = n; count > 0 && v-- > 0;) {
+        nodes[--starts[component[v]]] = v;
     }
     for (uint32_t c = 0; fine && c < count && !s->exhausted; c++) {
         if (starts[c + 1] - starts[c] > 1) {
@@ -421,9 +408,6 @@ bool txn_find_cycles(struct txn_search *s, uint32_t extra)
     if (fine && !s->exhausted && s->cycle.step_count > 2) {
         shorten(s, nodes, component, local, extra);
     }
-    sim_scratch_release(scratch, component, n, sizeof *component);
-    sim_scratch_release(scratch, local, n, sizeof *local);
-    sim_scratch_release(scratch, nodes, n, sizeof *nodes);
-    sim_scratch_release(scratch, starts, (size_t)n + 2, sizeof *starts);
+    sim_scratch_release_all(&scratch);
     return fine && !s->exhausted;
 }

@@ -129,7 +129,7 @@ bool txn_direct_graph(struct txn_search *s, const uint32_t *nodes, uint32_t coun
         }
         fine = txn_spend(s, used) && (pass == 1 || txn_graph_alloc(s, graph, count, used));
     }
-    sim_scratch_release(&s->scratch, d.best, slots, sizeof *d.best);
-    sim_scratch_release(&s->scratch, d.stamps, slots, sizeof *d.stamps);
+    sim_scratch_release(&s->scratch, d.best);
+    sim_scratch_release(&s->scratch, d.stamps);
     return fine;
 }

@@ -18,8 +18,8 @@ bool txn_graph_alloc(struct txn_search *s, struct txn_graph *g, uint32_t node_co
 
 void txn_graph_release(struct txn_search *s, struct txn_graph *g)
 {
-    sim_scratch_release(&s->scratch, g->starts, (size_t)g->node_count + 1, sizeof *g->starts);
-    sim_scratch_release(&s->scratch, g->edges, g->edge_count, sizeof *g->edges);
+    sim_scratch_release(&s->scratch, g->starts);
+    sim_scratch_release(&s->scratch, g->edges);
     memset(g, 0, sizeof *g);
 }
 
@@ -197,14 +197,11 @@ static void add_process(struct txn_builder *b, const uint64_t *events, uint32_t 
 static bool add_extra(struct txn_builder *b, uint32_t extra)
 {
     const struct sim_txn_history *h = b->h;
-    struct sim_scratch *scratch = &b->search->scratch;
-    uint32_t slots = 64;
-    while (extra == SIM_TXN_PROCESS && slots / 2 < h->txn_count) {
-        slots *= 2;
-    }
+    struct sim_scratch scratch = {.parent = &b->search->scratch};
+    const uint32_t slots = (uint32_t)sim_power_of_two(2 * (size_t)h->txn_count, 64);
     const uint32_t room = extra == SIM_TXN_PROCESS ? slots : h->txn_count;
-    uint64_t *events = sim_scratch_alloc(scratch, h->positions, sizeof *events);
-    uint32_t *work = sim_scratch_alloc(scratch, room, sizeof *work);
+    uint64_t *events = sim_scratch_alloc(&scratch, h->positions, sizeof *events);
+    uint32_t *work = sim_scratch_alloc(&scratch, room, sizeof *work);
     const bool fine = events && work;
     if (fine) {
         list_events(h, events);
@@ -214,8 +211,7 @@ static bool add_extra(struct txn_builder *b, uint32_t extra)
             add_realtime(b, events, work);
         }
     }
-    sim_scratch_release(scratch, events, h->positions, sizeof *events);
-    sim_scratch_release(scratch, work, room, sizeof *work);
+    sim_scratch_release_all(&scratch);
     return fine;
 }
 
@@ -255,6 +251,6 @@ bool txn_build_graph(struct txn_search *s, txn_edges_fn data, const void *contex
         b.edges = g->edges;
         fine = add_all(&b, data, extra);
     }
-    sim_scratch_release(&s->scratch, b.cursors, h->txn_count, sizeof *b.cursors);
+    sim_scratch_release(&s->scratch, b.cursors);
     return fine;
 }

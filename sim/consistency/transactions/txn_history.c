@@ -6,8 +6,6 @@
  * full. */
 #include "sim/consistency/transactions/txn_internal.h"
 
-#include <stdlib.h>
-
 void sim_txn_history_init(struct sim_txn_history *h, enum sim_txn_object object,
                           size_t memory_bytes)
 {
@@ -20,16 +18,7 @@ void sim_txn_history_init(struct sim_txn_history *h, enum sim_txn_object object,
 
 void sim_txn_history_release(struct sim_txn_history *h)
 {
-    for (uint32_t k = 0; k < h->key_count; k++) {
-        free(h->keys[k].trunk);
-    }
-    free(h->txns);
-    free(h->operations);
-    free(h->elements);
-    free(h->keys);
-    free(h->items);
-    free(h->element_slots);
-    free(h->key_slots);
+    sim_scratch_release_all(&h->scratch);
     memset(h, 0, sizeof *h);
 }
 
@@ -59,32 +48,20 @@ static uint64_t element_hash(uint32_t key, uint64_t value)
 }
 
 /* Twice the slots, once they are more than half full. */
-static bool more_slots(struct sim_txn_history *h, uint32_t **slots, uint32_t *slot_count,
+static bool more_slots(struct sim_txn_history *h, uint32_t **slots, size_t *slot_count,
                        uint32_t count, bool of_keys)
 {
     if (SIM_LIKELY(count < *slot_count / 2)) {
         return true;
     }
-    if (*slot_count > UINT32_MAX / 4) {
-        return false;
-    }
-    const uint32_t larger = *slot_count ? *slot_count * 2 : 64;
-    uint32_t *fresh = sim_scratch_alloc(&h->scratch, larger, sizeof *fresh);
-    if (!fresh) {
+    if (*slot_count > UINT32_MAX / 4 || !sim_slots_double(&h->scratch, slots, slot_count, 64)) {
         return false;
     }
     for (uint32_t i = 0; i < count; i++) {
         const uint64_t hash = of_keys ? sim_mix64(h->keys[i].name)
                                       : element_hash(h->elements[i].key, h->elements[i].value);
-        uint32_t slot = (uint32_t)hash & (larger - 1);
-        while (fresh[slot]) {
-            slot = (slot + 1) & (larger - 1);
-        }
-        fresh[slot] = i + 1;
+        sim_slots_put(*slots, *slot_count, hash, i + 1);
     }
-    sim_scratch_release(&h->scratch, *slots, *slot_count, sizeof **slots);
-    *slots = fresh;
-    *slot_count = larger;
     return true;
 }
 

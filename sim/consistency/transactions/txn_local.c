@@ -280,12 +280,13 @@ static void check_operations(struct scan *scan)
 
 bool txn_find_local(struct txn_search *s)
 {
+    struct sim_scratch scratch = {.parent = &s->scratch};
     const struct sim_txn_history *h = s->history;
     struct scan scan = {.search = s, .h = h};
-    scan.trunks = sim_scratch_alloc(&s->scratch, h->key_count, sizeof *scan.trunks);
-    scan.trunk_places = sim_scratch_alloc(&s->scratch, h->element_count, sizeof(uint32_t));
-    scan.met = sim_scratch_alloc(&s->scratch, h->element_count, sizeof(uint32_t));
-    const bool fine = scan.trunks && scan.trunk_places && scan.met;
+    scan.trunks = sim_scratch_alloc(&scratch, h->key_count, sizeof *scan.trunks);
+    scan.trunk_places = sim_scratch_alloc(&scratch, h->element_count, sizeof(uint32_t));
+    scan.met = sim_scratch_alloc(&scratch, h->element_count, sizeof(uint32_t));
+    const bool fine = !scratch.exhausted;
     if (fine) {
         for (uint32_t e = 0; e < h->element_count; e++) {
             scan.trunk_places[e] = SIM_TXN_NONE;
@@ -298,8 +299,6 @@ bool txn_find_local(struct txn_search *s)
             check_order(s, key);
         }
     }
-    sim_scratch_release(&s->scratch, scan.trunks, h->key_count, sizeof *scan.trunks);
-    sim_scratch_release(&s->scratch, scan.trunk_places, h->element_count, sizeof(uint32_t));
-    sim_scratch_release(&s->scratch, scan.met, h->element_count, sizeof(uint32_t));
+    sim_scratch_release_all(&scratch);
     return fine && txn_find_lost_updates(s);
 }

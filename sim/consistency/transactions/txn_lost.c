@@ -73,10 +73,7 @@ static uint32_t overwritten(const struct sim_txn_history *h, const struct sim_tx
 bool txn_find_lost_updates(struct txn_search *s)
 {
     const struct sim_txn_history *h = s->history;
-    uint32_t slot_count = 64;
-    while (slot_count / 2 < h->operation_count) {
-        slot_count *= 2;
-    }
+    const uint32_t slot_count = (uint32_t)sim_power_of_two(2 * (size_t)h->operation_count, 64);
     struct versions versions = {h, NULL, slot_count - 1};
     versions.slots = sim_scratch_alloc(&s->scratch, slot_count, sizeof *versions.slots);
     const bool fine = versions.slots != NULL;
@@ -92,6 +89,6 @@ bool txn_find_lost_updates(struct txn_search *s)
                      txn_slot(h, &h->operations[read]));
         }
     }
-    sim_scratch_release(&s->scratch, versions.slots, slot_count, sizeof *versions.slots);
+    sim_scratch_release(&s->scratch, versions.slots);
     return fine;
 }

@@ -22,6 +22,7 @@ static enum txn_answer find_orders(struct txn_search *s, struct demand demand, u
                                    bool *proof, struct sim_txn_witness *cycle)
 {
     struct txn_polygraph p = {.search = s,
+                              .scratch.parent = &s->scratch,
                               .h = s->history,
                               .doubted = demand.stricter,
                               .forbidden = demand.forbidden,
@@ -34,7 +35,8 @@ static enum txn_answer find_orders(struct txn_search *s, struct demand demand, u
                  : txn_polygraph_edges(&p, mask)      ? txn_find_orders(&p, steps_max, proof, cycle)
                                                       : TXN_UNDECIDED;
     }
-    txn_polygraph_release(&p);
+    txn_graph_release(s, &p.back);
+    sim_scratch_release_all(&p.scratch);
     return answer;
 }
 
@@ -58,8 +60,8 @@ struct contradiction {
 
 static void release(struct txn_search *s, struct contradiction *c)
 {
-    sim_scratch_release(&s->scratch, c->cycle.steps, c->cycle.step_count, sizeof *c->cycle.steps);
-    sim_scratch_release(&s->scratch, c->proof, s->history->txn_count, sizeof *c->proof);
+    sim_scratch_release(&s->scratch, c->cycle.steps);
+    sim_scratch_release(&s->scratch, c->proof);
 }
 
 static enum txn_answer contradict(struct txn_search *s, struct demand demand, uint64_t steps_max,

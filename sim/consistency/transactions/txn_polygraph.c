@@ -3,10 +3,10 @@
 #include "sim/consistency/transactions/txn_polygraph.h"
 
 /* Transactions whose writes took place: they committed, or a committed one read what they wrote. */
-static bool *find_present(struct txn_search *s)
+static bool *find_present(const struct txn_search *s, struct sim_scratch *scratch)
 {
     const struct sim_txn_history *h = s->history;
-    bool *present = sim_scratch_alloc(&s->scratch, h->txn_count, sizeof *present);
+    bool *present = sim_scratch_alloc(scratch, h->txn_count, sizeof *present);
     for (uint32_t t = 0; present && t < h->txn_count; t++) {
         present[t] = h->txns[t].outcome == SIM_TXN_OK;
     }
@@ -77,20 +77,19 @@ static void group_versions(struct txn_polygraph *p, const bool *present, uint32_
 bool txn_polygraph_versions(struct txn_polygraph *p)
 {
     struct txn_search *s = p->search;
-    struct sim_scratch *scratch = &s->scratch;
+    struct sim_scratch *scratch = &p->scratch;
     const struct sim_txn_history *h = p->h;
-    bool *present = find_present(s);
+    bool *present = find_present(s, scratch);
     uint32_t *starts = sim_scratch_alloc(scratch, (size_t)h->key_count + 1, sizeof *starts);
     p->versions = sim_scratch_alloc(scratch, h->element_count, sizeof *p->versions);
     p->readers = sim_scratch_alloc(scratch, h->operation_count, sizeof *p->readers);
     p->key_starts = sim_scratch_alloc(scratch, (size_t)h->key_count + 1, sizeof *p->key_starts);
     p->included = present;
-    const bool fine = present && starts && p->versions && p->readers && p->key_starts &&
-                      txn_spend(s, h->element_count);
+    const bool fine = !scratch->exhausted && txn_spend(s, h->element_count);
     if (fine) {
         group_versions(p, present, starts);
     }
-    sim_scratch_release(scratch, starts, (size_t)h->key_count + 1, sizeof *starts);
+    sim_scratch_release(scratch, starts);
     return fine;
 }
 
@@ -180,7 +179,7 @@ static bool fill(struct txn_polygraph *p, uint32_t mask, void (*put_all)(struct 
         f.edges = graph->edges;
         put_all(&f);
     }
-    sim_scratch_release(&s->scratch, ends, node_count, sizeof *ends);
+    sim_scratch_release(&s->scratch, ends);
     return fine;
 }
 
@@ -201,8 +200,8 @@ static bool narrow(struct txn_polygraph *p, uint32_t mask)
         p->included[t] = p->included[t] && open[component[t]];
     }
     txn_graph_release(s, &all);
-    sim_scratch_release(&s->scratch, component, node_count, sizeof *component);
-    sim_scratch_release(&s->scratch, open, node_count, sizeof *open);
+    sim_scratch_release(&s->scratch, component);
+    sim_scratch_release(&s->scratch, open);
     return fine;
 }
 
@@ -224,8 +223,7 @@ static void narrow_readers(struct txn_polygraph *p)
 
 bool txn_polygraph_edges(struct txn_polygraph *p, uint32_t mask)
 {
-    struct txn_search *s = p->search;
-    struct sim_scratch *scratch = &s->scratch;
+    struct sim_scratch *scratch = &p->scratch;
     const uint32_t n = p->h->txn_count;
     const size_t nodes = (size_t)n * p->halves;
     p->node_count = n * p->halves;
@@ -241,8 +239,7 @@ bool txn_polygraph_edges(struct txn_polygraph *p, uint32_t mask)
     p->marks[0] = sim_scratch_alloc(scratch, nodes / 64 + 1, sizeof(uint64_t));
     p->marks[1] = sim_scratch_alloc(scratch, nodes / 64 + 1, sizeof(uint64_t));
     p->version_of = sim_scratch_alloc(scratch, n, sizeof *p->version_of);
-    if (!p->heads || !p->heads_out || !p->heap || !p->order || !p->positions || !p->pending ||
-        !p->rows || !p->scratch_row || !p->marks[0] || !p->marks[1] || !p->version_of) {
+    if (scratch->exhausted) {
         return false;
     }
     for (uint32_t t = 0; t < n; t++) {
@@ -255,31 +252,4 @@ bool txn_polygraph_edges(struct txn_polygraph *p, uint32_t mask)
     }
     narrow_readers(p);
     return fill(p, mask, put_back, n, &p->back);
-}
-
-void txn_polygraph_release(struct txn_polygraph *p)
-{
-    struct txn_search *s = p->search;
-    struct sim_scratch *scratch = &s->scratch;
-    const struct sim_txn_history *h = p->h;
-    const uint32_t n = h->txn_count;
-    const size_t nodes = (size_t)n * p->halves;
-    sim_scratch_release(scratch, p->included, n, sizeof *p->included);
-    sim_scratch_release(scratch, p->versions, h->element_count, sizeof *p->versions);
-    sim_scratch_release(scratch, p->readers, h->operation_count, sizeof *p->readers);
-    sim_scratch_release(scratch, p->key_starts, (size_t)h->key_count + 1, sizeof *p->key_starts);
-    txn_graph_release(s, &p->back);
-    sim_scratch_release(scratch, p->inferred, p->inferred_capacity, sizeof *p->inferred);
-    sim_scratch_release(scratch, p->heads, n, sizeof *p->heads);
-    sim_scratch_release(scratch, p->heads_out, n, sizeof *p->heads_out);
-    sim_scratch_release(scratch, p->heap, nodes, sizeof *p->heap);
-    sim_scratch_release(scratch, p->order, nodes, sizeof *p->order);
-    sim_scratch_release(scratch, p->positions, nodes, sizeof *p->positions);
-    sim_scratch_release(scratch, p->pending, nodes, sizeof *p->pending);
-    sim_scratch_release(scratch, p->rows, nodes, sizeof *p->rows);
-    sim_scratch_release(scratch, p->words, p->word_capacity, sizeof *p->words);
-    sim_scratch_release(scratch, p->scratch_row, nodes / 64 + 1, sizeof(uint64_t));
-    sim_scratch_release(scratch, p->marks[0], nodes / 64 + 1, sizeof(uint64_t));
-    sim_scratch_release(scratch, p->marks[1], nodes / 64 + 1, sizeof(uint64_t));
-    sim_scratch_release(scratch, p->version_of, n, sizeof *p->version_of);
 }

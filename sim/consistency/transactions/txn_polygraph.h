@@ -54,6 +54,7 @@ struct txn_row {
 
 struct txn_polygraph {
     struct txn_search *search;
+    struct sim_scratch scratch; /* A part of the search's, for all arrays but those of `back`. */
     const struct sim_txn_history *h;
     uint32_t forbidden; /* enum txn_forbidden */
     uint32_t halves;    /* Nodes of a transaction: 1, or 2: it begins and it commits. */
@@ -156,7 +157,6 @@ static inline bool txn_reaches(const struct txn_polygraph *p, uint32_t from, uin
 bool txn_polygraph_versions(struct txn_polygraph *polygraph);
 /* Known edges with these reasons, and all transactions that may be on a cycle. */
 bool txn_polygraph_edges(struct txn_polygraph *polygraph, uint32_t mask);
-void txn_polygraph_release(struct txn_polygraph *polygraph);
 
 /* Add an inferred edge; false without memory. */
 bool txn_infer(struct txn_polygraph *polygraph, uint32_t from, const struct txn_inferred *edge);

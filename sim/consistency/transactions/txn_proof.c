@@ -195,20 +195,16 @@ static void prove(struct proving *s, uint32_t limit, bool *proof, struct sim_txn
 void txn_explain(struct txn_polygraph *p, uint32_t limit, bool *proof,
                  struct sim_txn_witness *cycle)
 {
-    struct sim_scratch *scratch = &p->search->scratch;
+    struct sim_scratch scratch = {.parent = &p->search->scratch};
     struct proving s = {.polygraph = p,
                         .steps_left = UINT64_C(64) * (p->back.edge_count + p->inferred_count)};
-    s.met = sim_scratch_alloc(scratch, p->node_count, sizeof *s.met);
-    s.queue = sim_scratch_alloc(scratch, p->node_count, sizeof *s.queue);
-    s.used = sim_scratch_alloc(scratch, p->inferred_count, sizeof *s.used);
-    s.open = sim_scratch_alloc(scratch, p->inferred_count, sizeof *s.open);
-    s.steps = sim_scratch_alloc(scratch, p->node_count, sizeof *s.steps);
-    if (s.met && s.queue && s.used && s.open && s.steps) {
+    s.met = sim_scratch_alloc(&scratch, p->node_count, sizeof *s.met);
+    s.queue = sim_scratch_alloc(&scratch, p->node_count, sizeof *s.queue);
+    s.used = sim_scratch_alloc(&scratch, p->inferred_count, sizeof *s.used);
+    s.open = sim_scratch_alloc(&scratch, p->inferred_count, sizeof *s.open);
+    s.steps = sim_scratch_alloc(&scratch, p->node_count, sizeof *s.steps);
+    if (!scratch.exhausted) {
         prove(&s, limit, proof, cycle);
     }
-    sim_scratch_release(scratch, s.met, p->node_count, sizeof *s.met);
-    sim_scratch_release(scratch, s.queue, p->node_count, sizeof *s.queue);
-    sim_scratch_release(scratch, s.used, p->inferred_count, sizeof *s.used);
-    sim_scratch_release(scratch, s.open, p->inferred_count, sizeof *s.open);
-    sim_scratch_release(scratch, s.steps, p->node_count, sizeof *s.steps);
+    sim_scratch_release_all(&scratch);
 }

@@ -28,9 +28,8 @@
 
 bool txn_infer(struct txn_polygraph *p, uint32_t from, const struct txn_inferred *edge)
 {
-    struct txn_search *s = p->search;
     if (p->inferred_count >= UINT32_MAX / 4 ||
-        !sim_scratch_grow(&s->scratch, &p->inferred, &p->inferred_capacity,
+        !sim_scratch_grow(&p->scratch, &p->inferred, &p->inferred_capacity,
                           (size_t)p->inferred_count + 1, sizeof *p->inferred)) {
         return false;
     }
@@ -147,7 +146,7 @@ static bool keep_row(struct txn_polygraph *p, uint32_t position, uint32_t base)
         base++;
     }
     const size_t count = (size_t)last - base + 1;
-    if (!sim_scratch_grow(&p->search->scratch, &p->words, &p->word_capacity, p->word_count + count,
+    if (!sim_scratch_grow(&p->scratch, &p->words, &p->word_capacity, p->word_count + count,
                           sizeof *p->words)) {
         return false;
     }

@@ -165,6 +165,6 @@ enum txn_answer txn_find_orders(struct txn_polygraph *p, uint64_t steps_max, boo
         return TXN_EXPLAINED;
     }
     const enum txn_answer answer = search(&s);
-    sim_scratch_release(&p->search->scratch, s.attempts, s.attempt_capacity, sizeof *s.attempts);
+    sim_scratch_release(&p->search->scratch, s.attempts);
     return answer;
 }

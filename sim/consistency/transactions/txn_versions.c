@@ -111,8 +111,8 @@ static bool order_registers(struct txn_search *s)
     for (uint32_t e = 0; fine && e < h->element_count; e++) {
         s->parents[e] = circular[h->elements[e].key] ? SIM_TXN_NONE : s->parents[e];
     }
-    sim_scratch_release(&s->scratch, walk, h->element_count, sizeof *walk);
-    sim_scratch_release(&s->scratch, circular, h->key_count, sizeof *circular);
+    sim_scratch_release(&s->scratch, walk);
+    sim_scratch_release(&s->scratch, circular);
     return fine;
 }
 
@@ -130,22 +130,16 @@ static bool index_readers(struct txn_search *s)
     for (uint32_t o = 0; o < h->operation_count; o++) {
         const uint32_t slot = txn_slot(h, &h->operations[o]);
         if (slot != SIM_TXN_NONE) {
-            s->reader_starts[slot + 1]++;
+            s->reader_starts[slot]++;
         }
     }
-    for (uint32_t slot = 0; slot < s->reader_slots; slot++) {
-        s->reader_starts[slot + 1] += s->reader_starts[slot];
-    }
-    const uint32_t total = s->reader_starts[s->reader_slots];
-    /* Filled from the end, so that each slot's end comes down to its start. */
+    sim_sizes_to_ends(s->reader_starts, s->reader_slots);
     for (uint32_t o = h->operation_count; o-- > 0;) {
         const uint32_t slot = txn_slot(h, &h->operations[o]);
         if (slot != SIM_TXN_NONE) {
-            s->readers[--s->reader_starts[slot + 1]] = h->operations[o].txn;
+            s->readers[--s->reader_starts[slot]] = h->operations[o].txn;
         }
     }
-    memmove(s->reader_starts, s->reader_starts + 1, s->reader_slots * sizeof *s->reader_starts);
-    s->reader_starts[s->reader_slots] = total;
     return true;
 }
 

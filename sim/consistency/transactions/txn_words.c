@@ -102,14 +102,6 @@ static void put_step(struct text *text, const struct sim_txn_history *h,
     }
 }
 
-void sim_txn_step_words(const struct sim_txn_history *h, const struct sim_txn_step *step,
-                        char *text, size_t size_bytes)
-{
-    struct text out = {text, size_bytes};
-    text[0] = '\0';
-    put_step(&out, h, step);
-}
-
 /* "5, which T2 wrote" */
 static void put_written(struct text *text, const struct sim_txn_history *h,
                         const struct sim_txn_witness *w)
