@@ -121,8 +121,10 @@ static void begin(struct builder *b, size_t at)
     }
 }
 
-enum sim_status sim_history_from_rows(struct sim_history *history, enum sim_object object,
-                                      const struct sim_rows *given)
+/* The parts of all rows that touch objects of one type, as a history. Its operations' invoke_line
+ * is the row's place plus 1. `history` is initialised and empty. Errors: SIM_ENOMEM. */
+static enum sim_status sim_history_from_rows(struct sim_history *history, enum sim_object object,
+                                             const struct sim_rows *given)
 {
     const struct sim_history_row *rows = given->rows;
     const size_t count = given->count;

@@ -37,12 +37,6 @@ struct sim_rows {
     const void *context;
 };
 
-/* The parts of all rows that touch objects of one type, as a history. Its operations' invoke_line
- * is the row's place plus 1. `history` is initialised and empty. Errors: SIM_ENOMEM. */
-SIM_NODISCARD enum sim_status sim_history_from_rows(struct sim_history *history,
-                                                    enum sim_object object,
-                                                    const struct sim_rows *rows);
-
 struct sim_rows_result {
     uint32_t verdict;   /* SIM_HOLDS, SIM_VIOLATED, SIM_UNKNOWN; SIM_VACUOUS: nothing was read. */
     uint64_t exercised; /* Operations that returned what they saw: reads, compare-and-sets. */

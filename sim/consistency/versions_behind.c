@@ -2,8 +2,6 @@
 #include "sim/base/text.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 /* May it have written something? */
 static bool writes(const struct sim_history_operation *o)

@@ -32,7 +32,7 @@ Test(trees, the_smallest_is_the_first_of_the_smallest)
             }
             cr_assert_eq(sim_tournament_smallest(&t, first, last), best, "seed %" PRIu64, seed);
         }
-        sim_tournament_release(&t, &scratch);
+        sim_scratch_release_all(&scratch);
         cr_assert_eq(scratch.used_bytes, 0);
     }
 }
@@ -69,7 +69,7 @@ Test(trees, a_gap_is_where_nothing_covers)
             }
         }
         cr_assert_eq(sim_cover_gap(&c, 0), 0, "seed %" PRIu64, seed);
-        sim_cover_release(&c, &scratch);
+        sim_scratch_release_all(&scratch);
         cr_assert_eq(scratch.used_bytes, 0);
     }
 }
@@ -81,9 +81,9 @@ Test(trees, too_little_memory_is_said)
     const uint32_t covers[PLACES_MAX] = {0};
     for (scratch = (struct sim_scratch){0}; scratch.limit_bytes < 500; scratch.limit_bytes += 50) {
         cr_expect_eq(sim_tournament_init(&t, &scratch, PLACES_MAX), SIM_ENOMEM);
-        sim_tournament_release(&t, &scratch);
+        sim_scratch_release_all(&scratch);
         cr_expect_eq(sim_cover_init(&c, &scratch, covers, PLACES_MAX), SIM_ENOMEM);
-        sim_cover_release(&c, &scratch);
+        sim_scratch_release_all(&scratch);
         cr_expect_eq(scratch.used_bytes, 0);
     }
 }

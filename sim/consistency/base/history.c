@@ -2,7 +2,6 @@
 #include "sim/base/text.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 const char *const sim_object_names[SIM_OBJECT_COUNT] = {
     "register", "kv", "list", "set", "queue", "stack", "counter", "lock",

@@ -49,6 +49,12 @@ struct sim_call {
     uint32_t place;  /* In the history. */
 };
 
+/* Is the state after it independent of the one before? */
+static inline bool sim_call_writes_anew(const struct sim_call *call)
+{
+    return call->kind == SIM_CALL_SET || call->kind == SIM_CALL_SWAP;
+}
+
 struct sim_tree_node {
     uint32_t parent;
     uint32_t symbol;

@@ -21,13 +21,6 @@ enum sim_status sim_tournament_init(struct sim_tournament *t, struct sim_scratch
     return SIM_OK;
 }
 
-void sim_tournament_release(struct sim_tournament *t, struct sim_scratch *scratch)
-{
-    sim_scratch_release(scratch, t->values);
-    sim_scratch_release(scratch, t->winners);
-    *t = (struct sim_tournament){0};
-}
-
 /* `a` is before `b`. */
 static uint32_t better(const struct sim_tournament *t, uint32_t a, uint32_t b)
 {
@@ -74,13 +67,6 @@ enum sim_status sim_cover_init(struct sim_cover *c, struct sim_scratch *scratch,
         c->least[node] = a < b ? a : b;
     }
     return SIM_OK;
-}
-
-void sim_cover_release(struct sim_cover *c, struct sim_scratch *scratch)
-{
-    sim_scratch_release(scratch, c->least);
-    sim_scratch_release(scratch, c->less);
-    *c = (struct sim_cover){0};
 }
 
 /* The places below `node` are low .. high - 1. */

@@ -75,6 +75,7 @@ static enum sim_reduce_answer try_part(void *context)
     }
     struct sim_trial part = {.history = whole->history,
                              .keep = s->keep,
+                             .variant = whole->variant,
                              .scratch = whole->scratch,
                              .steps_max = each < s->left ? each : s->left,
                              .verdict = SIM_UNKNOWN};
@@ -120,7 +121,7 @@ static void shrink(const struct sim_trial *trial, sim_trial_fn judge)
 /* ---- The whole ---- */
 
 void sim_try(const struct sim_history *history, const struct sim_budget *budget,
-             struct sim_consistency_result *result, sim_trial_fn judge)
+             struct sim_consistency_result *result, sim_trial_fn judge, uint32_t variant)
 {
     *result = (struct sim_consistency_result){.verdict = SIM_UNKNOWN, .operations = history->count};
     struct sim_scratch scratch = {.limit_bytes = budget->memory_bytes};
@@ -129,6 +130,7 @@ void sim_try(const struct sim_history *history, const struct sim_budget *budget,
         .history = history,
         .scratch = &of_trial,
         .steps_max = budget->steps,
+        .variant = variant,
         .verdict = SIM_UNKNOWN,
         .result = result,
         .blamed = sim_scratch_alloc(&scratch, history->count, sizeof *trial.blamed),

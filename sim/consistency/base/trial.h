@@ -16,11 +16,11 @@ struct sim_trial {
     const bool *keep;            /* By place; NULL: all. */
     struct sim_scratch *scratch; /* Released when the trial ends. */
     uint64_t steps_max;
+    uint32_t variant; /* Which model, for a judge of several. */
 
     /* The verdict; zeroed, it is "unknown". */
     uint32_t verdict; /* SIM_HOLDS, SIM_VIOLATED or SIM_UNKNOWN */
     uint64_t steps;
-    bool searched;                         /* The verdict is that of a search. */
     struct sim_consistency_result *result; /* For anomalies and detail; may be NULL. */
     bool *blamed; /* By place: operations that show the violation. May be NULL. */
 };
@@ -29,7 +29,7 @@ typedef void (*sim_trial_fn)(struct sim_trial *trial);
 
 /* Judge a whole history; the witness is as small as the budget allows. */
 void sim_try(const struct sim_history *history, const struct sim_budget *budget,
-             struct sim_consistency_result *result, sim_trial_fn judge);
+             struct sim_consistency_result *result, sim_trial_fn judge, uint32_t variant);
 
 /* ---- For the models --------- */
 

@@ -29,6 +29,7 @@ struct item {
 struct stack {
     const struct sim_history *history;
     struct sim_scratch *scratch;
+    struct sim_scratch trees; /* A part of it. */
     uint32_t *local;
     struct item *items;
     uint32_t item_count;
@@ -156,39 +157,28 @@ static void gather_ends(struct stack *s)
     }
 }
 
-static void release_trees(struct stack *s)
-{
-    sim_tournament_release(&s->starts, s->scratch);
-    sim_tournament_release(&s->finishes, s->scratch);
-    sim_cover_release(&s->cover, s->scratch);
-}
-
 static enum sim_status build_trees(struct stack *s)
 {
     uint32_t *covers = sim_scratch_alloc(s->scratch, s->end_count, sizeof *covers);
-    enum sim_status status = covers ? SIM_OK : SIM_ENOMEM;
     uint32_t inside = 0;
     for (uint32_t end = 0; covers && end < s->end_count; end++) {
         inside = begins(s, end) ? inside + 1 : inside - 1;
         covers[end] = inside;
     }
-    if (status == SIM_OK) {
-        status = sim_cover_init(&s->cover, s->scratch, covers, s->end_count);
-    }
+    const bool covered =
+        covers && sim_cover_init(&s->cover, &s->trees, covers, s->end_count) == SIM_OK;
     sim_scratch_release(s->scratch, covers);
-    if (status == SIM_OK) {
-        status = sim_tournament_init(&s->starts, s->scratch, s->end_count);
+    if (!covered || sim_tournament_init(&s->starts, &s->trees, s->end_count) != SIM_OK ||
+        sim_tournament_init(&s->finishes, &s->trees, s->end_count) != SIM_OK) {
+        return SIM_ENOMEM;
     }
-    if (status == SIM_OK) {
-        status = sim_tournament_init(&s->finishes, s->scratch, s->end_count);
-    }
-    for (uint32_t end = 0; status == SIM_OK && end < s->end_count; end++) {
+    for (uint32_t end = 0; end < s->end_count; end++) {
         if (begins(s, end)) {
             const struct item *item = &s->items[(uint32_t)s->ends[end]];
             sim_tournament_set(&s->starts, end, sim_monitor_start(at(s, item->push)));
         }
     }
-    return status;
+    return SIM_OK;
 }
 
 /* ---- The bottom ---- */
@@ -247,7 +237,7 @@ static enum sim_reduce_answer still_violated(void *context)
     s->left -= s->item_count;
     const bool built = s->end_count > 0 && build_trees(s) == SIM_OK;
     const bool holds = !built || take_off(s);
-    release_trees(s);
+    sim_scratch_release_all(&s->trees);
     return holds ? SIM_REDUCE_NOT : SIM_REDUCE_VIOLATED;
 }
 
@@ -267,7 +257,7 @@ static enum sim_monitor_answer tell_bottomless(struct stack *s)
             s->items[count++] = *item;
         }
     }
-    release_trees(s);
+    sim_scratch_release_all(&s->trees);
     if (count > 0) {
         s->item_count = count;
         s->keep = keep;
@@ -373,11 +363,17 @@ enum sim_monitor_answer sim_monitor_stack(struct sim_monitor *monitor, const uin
                                           uint32_t count, struct sim_monitor_result *result)
 {
     struct sim_scratch *scratch = &monitor->scratch;
-    struct stack s = {
-        .history = monitor->history, .scratch = scratch, .local = monitor->local, .result = result};
+    struct stack s = {.history = monitor->history,
+                      .scratch = scratch,
+                      .trees.parent = scratch,
+                      .local = monitor->local,
+                      .result = result};
     const size_t ends = 2 * (size_t)count;
     s.items = sim_scratch_alloc(scratch, count, sizeof *s.items);
     s.ends = sim_scratch_alloc(scratch, ends, sizeof *s.ends);
     s.spare = sim_scratch_alloc(scratch, ends, sizeof *s.spare);
-    return scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&s, places, count);
+    const enum sim_monitor_answer answer =
+        scratch->exhausted ? SIM_MONITOR_NO_MEMORY : judge(&s, places, count);
+    sim_scratch_release_all(&s.trees);
+    return answer;
 }

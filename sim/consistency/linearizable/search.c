@@ -262,7 +262,7 @@ static bool set_up(struct sim_search *s, const struct sim_call *calls, uint32_t 
     }
     for (uint32_t i = s->short_count + 2; s->next_set && i-- > 0;) {
         const bool past = i >= s->short_count;
-        const bool sets = !past && sim_search_writes_anew(&s->shorts[i]);
+        const bool sets = !past && sim_call_writes_anew(&s->shorts[i]);
         const bool expects = !past && s->shorts[i].kind == SIM_CALL_EXPECT;
         s->next_set[i] = past || sets ? i : s->next_set[i + 1];
         s->next_expect[i] = past || expects ? i : s->next_expect[i + 1];

@@ -97,7 +97,7 @@ static uint32_t next_writing(const struct sim_search *s)
         }
     }
     for (uint32_t i = 0; i < s->long_count && s->longs[i].invoked < earliest; i++) {
-        if (sim_search_writes_anew(&s->longs[i]) && !sim_search_long_taken(s, i)) {
+        if (sim_call_writes_anew(&s->longs[i]) && !sim_search_long_taken(s, i)) {
             earliest = s->longs[i].invoked;
         }
     }

@@ -88,12 +88,6 @@ static inline bool sim_search_is_legal(const struct sim_search *s, const struct 
     return sim_machine_step(s->machine, call, s->state) == s->state;
 }
 
-/* It leaves a state that does not depend on what was before. */
-static inline bool sim_search_writes_anew(const struct sim_call *call)
-{
-    return call->kind == SIM_CALL_SET || call->kind == SIM_CALL_SWAP;
-}
-
 /* ---- search_configuration.c ---- */
 
 /* Take every pure call that can go from the configuration at hand; work out the limit. */

@@ -1,8 +1,6 @@
 #include "sim/consistency/linearizable/staleness.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "sim/base/text.h"
 #include "sim/consistency/base/operations.h"

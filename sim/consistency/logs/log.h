@@ -94,10 +94,6 @@ struct sim_log_result {
     uint64_t counts[SIM_LOG_ERROR_COUNT];
 };
 
-/* Does this error violate the model? */
-bool sim_log_forbids(const struct sim_log *log, const struct sim_log_options *options,
-                     enum sim_log_error error);
-
 /* Judge a finished history. Steps: operations looked at and edges walked. The witness are numbers
  * of transactions. */
 void sim_log_check(const struct sim_log *log, const struct sim_log_options *options,

@@ -30,8 +30,9 @@ const char *const sim_log_error_names[SIM_LOG_ERROR_COUNT] = {
     [SIM_LOG_STRONG_PL_1] = "strong-PL-1-cycle-exists",
 };
 
-bool sim_log_forbids(const struct sim_log *log, const struct sim_log_options *options,
-                     enum sim_log_error error)
+/* Does this error violate the model? */
+static bool sim_log_forbids(const struct sim_log *log, const struct sim_log_options *options,
+                            enum sim_log_error error)
 {
     switch (error) {
     case SIM_LOG_INT_SEND_SKIP:

@@ -5,17 +5,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-struct shown {
-    char text[64];
-};
-
-static struct shown show(const struct sim_txn_history *h, uint64_t number)
-{
-    struct shown shown;
-    txn_show(h, number, shown.text, sizeof shown.text);
-    return shown;
-}
-
 void sim_log_words(const struct sim_log *log, uint32_t txn, char *text, size_t size_bytes)
 {
     static const char *const kinds[] = {"", " assign", " subscribe", " (no log)"};
@@ -28,11 +17,12 @@ void sim_log_words(const struct sim_log *log, uint32_t txn, char *text, size_t s
         sim_append(text, size_bytes, "%s", i > t->first ? ", " : " ");
         if (o->action == SIM_TXN_READ_UNKNOWN) {
             sim_append(text, size_bytes, "%s%s", log->kinds[txn] == SIM_LOG_DATA ? "moved: " : "",
-                       show(h, h->keys[o->key].name).text);
+                       txn_show(h, h->keys[o->key].name).text);
             continue;
         }
         sim_append(text, size_bytes, "%s %s %s", log_is_send(o) ? "send" : "poll",
-                   show(h, h->keys[o->key].name).text, show(h, h->elements[o->element].value).text);
+                   txn_show(h, h->keys[o->key].name).text,
+                   txn_show(h, h->elements[o->element].value).text);
         if (log->offsets[i] != SIM_LOG_NO_OFFSET) {
             sim_append(text, size_bytes, " at %" PRId64, log->offsets[i]);
         }
@@ -45,9 +35,9 @@ static void put_pair(const struct log_search *s, const struct log_case *c, bool 
                      size_t size_bytes)
 {
     const struct sim_txn_history *h = s->h;
-    const struct shown a = show(h, h->elements[c->elements[0]].value);
-    const struct shown b = show(h, h->elements[c->elements[1]].value);
-    const struct shown key = show(h, h->keys[c->key].name);
+    const struct txn_shown a = txn_show(h, h->elements[c->elements[0]].value);
+    const struct txn_shown b = txn_show(h, h->elements[c->elements[1]].value);
+    const struct txn_shown key = txn_show(h, h->keys[c->key].name);
     const char *verb = sent ? "sent" : "polled";
     sim_append(text, size_bytes, "T%" PRIu32 " %s %s %s key %s and then ", c->txns[0], verb, a.text,
                sent ? "to" : "of", key.text);
@@ -73,11 +63,11 @@ void log_case_words(const struct log_search *s, enum sim_log_error error, char *
         sim_txn_witness_words(h, &s->cycles.cycle, text, size_bytes);
         return;
     }
-    struct shown values[2] = {{""}, {""}};
+    struct txn_shown values[2] = {{""}, {""}};
     for (uint32_t i = 0; i < 2 && c->elements[i] != SIM_TXN_NONE; i++) {
-        values[i] = show(h, h->elements[c->elements[i]].value);
+        values[i] = txn_show(h, h->elements[c->elements[i]].value);
     }
-    const struct shown key = show(h, h->keys[c->key].name);
+    const struct txn_shown key = txn_show(h, h->keys[c->key].name);
     const char *a = values[0].text, *b = values[1].text, *k = key.text;
     text[0] = '\0';
     switch (error) {

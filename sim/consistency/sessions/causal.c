@@ -155,13 +155,16 @@ static void tell_unknown(struct sim_trial *trial, const struct sim_sessions *s)
     }
 }
 
-static void judge(struct sim_trial *trial, judge_fn judge_known)
+enum variant { CAUSAL, CONVERGENCE, MEMORY, PRAM };
+
+static void judge(struct sim_trial *trial)
 {
+    static const judge_fn judge_known[] = {is_causal, converges, is_memory, is_pram};
     struct sim_sessions sessions;
     struct sim_precedence p = {0};
     if (sim_sessions_init(&sessions, trial) && sim_precedence_init(&p, &sessions, trial)) {
         sim_sessions_forget_untold(&sessions);
-        if (judge_known(&p)) {
+        if (judge_known[trial->variant](&p)) {
             if (sessions.unresolved == SIM_NODE_NOTHING && sessions.missed == SIM_NODE_NOTHING) {
                 trial->verdict = SIM_HOLDS;
             } else if (sim_trial_holds(trial, sim_check_sequential)) {
@@ -176,47 +179,27 @@ static void judge(struct sim_trial *trial, judge_fn judge_known)
     sim_scratch_release_all(&p.scratch);
 }
 
-static void try_causal(struct sim_trial *trial)
-{
-    judge(trial, is_causal);
-}
-
-static void try_convergence(struct sim_trial *trial)
-{
-    judge(trial, converges);
-}
-
-static void try_memory(struct sim_trial *trial)
-{
-    judge(trial, is_memory);
-}
-
-static void try_pram(struct sim_trial *trial)
-{
-    judge(trial, is_pram);
-}
-
 void sim_check_causal(const struct sim_history *history, const struct sim_budget *budget,
                       struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_causal);
+    sim_try(history, budget, result, judge, CAUSAL);
 }
 
 void sim_check_causal_convergence(const struct sim_history *history,
                                   const struct sim_budget *budget,
                                   struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_convergence);
+    sim_try(history, budget, result, judge, CONVERGENCE);
 }
 
 void sim_check_causal_memory(const struct sim_history *history, const struct sim_budget *budget,
                              struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_memory);
+    sim_try(history, budget, result, judge, MEMORY);
 }
 
 void sim_check_pram(const struct sim_history *history, const struct sim_budget *budget,
                     struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_pram);
+    sim_try(history, budget, result, judge, PRAM);
 }

@@ -222,12 +222,15 @@ static void judge(struct sim_guarantees *g)
     }
 }
 
-static void try_guarantee(struct sim_trial *trial, enum sim_guarantee guarantee,
-                          const char *anomaly)
+static void try_guarantee(struct sim_trial *trial)
 {
+    static const char *const anomalies[] = {[SIM_READ_YOUR_WRITES] = "not-read-your-writes",
+                                            [SIM_MONOTONIC_READS] = "not-monotonic-reads",
+                                            [SIM_MONOTONIC_WRITES] = "not-monotonic-writes",
+                                            [SIM_WRITES_FOLLOW_READS] = "not-writes-follow-reads"};
     struct sim_sessions sessions;
-    struct sim_guarantees g = {.guarantee = guarantee,
-                               .anomaly = anomaly,
+    struct sim_guarantees g = {.guarantee = trial->variant,
+                               .anomaly = anomalies[trial->variant],
                                .sessions = &sessions,
                                .trial = trial,
                                .versions = {.sessions = &sessions, .trial = trial}};
@@ -242,47 +245,27 @@ static void try_guarantee(struct sim_trial *trial, enum sim_guarantee guarantee,
     }
 }
 
-static void try_read_your_writes(struct sim_trial *trial)
-{
-    try_guarantee(trial, SIM_READ_YOUR_WRITES, "not-read-your-writes");
-}
-
-static void try_monotonic_reads(struct sim_trial *trial)
-{
-    try_guarantee(trial, SIM_MONOTONIC_READS, "not-monotonic-reads");
-}
-
-static void try_monotonic_writes(struct sim_trial *trial)
-{
-    try_guarantee(trial, SIM_MONOTONIC_WRITES, "not-monotonic-writes");
-}
-
-static void try_writes_follow_reads(struct sim_trial *trial)
-{
-    try_guarantee(trial, SIM_WRITES_FOLLOW_READS, "not-writes-follow-reads");
-}
-
 void sim_check_read_your_writes(const struct sim_history *history, const struct sim_budget *budget,
                                 struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_read_your_writes);
+    sim_try(history, budget, result, try_guarantee, SIM_READ_YOUR_WRITES);
 }
 
 void sim_check_monotonic_reads(const struct sim_history *history, const struct sim_budget *budget,
                                struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_monotonic_reads);
+    sim_try(history, budget, result, try_guarantee, SIM_MONOTONIC_READS);
 }
 
 void sim_check_monotonic_writes(const struct sim_history *history, const struct sim_budget *budget,
                                 struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_monotonic_writes);
+    sim_try(history, budget, result, try_guarantee, SIM_MONOTONIC_WRITES);
 }
 
 void sim_check_writes_follow_reads(const struct sim_history *history,
                                    const struct sim_budget *budget,
                                    struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_writes_follow_reads);
+    sim_try(history, budget, result, try_guarantee, SIM_WRITES_FOLLOW_READS);
 }

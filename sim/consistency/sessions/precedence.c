@@ -90,18 +90,6 @@ void sim_precedence_cut(struct sim_precedence *p, size_t count)
 
 /* ---- The closure ----------------------------------------------------------------------------- */
 
-/* All that must come before it has been closed. */
-static bool is_ready(const struct sim_precedence *p, uint32_t node)
-{
-    const uint32_t *before = row_of(p, node);
-    for (uint32_t s = 0; s < p->sessions->session_count; s++) {
-        if (before[s] > p->heads[s]) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* Compute the predecessors of a node: its predecessor in the session and, for each incoming edge,
  * the node that it comes from, with all of their predecessors. */
 static void close_node(struct sim_precedence *p, uint32_t node)
@@ -155,7 +143,7 @@ enum sim_closure sim_precedence_close(struct sim_precedence *p)
         moved = false;
         for (uint32_t t = 0; t < s->session_count; t++) {
             for (uint32_t node = s->starts[t] + p->heads[t];
-                 node < s->starts[t + 1] && is_ready(p, node); node++) {
+                 node < s->starts[t + 1] && sim_precedence_allows(p, p->heads, node); node++) {
                 close_node(p, node);
                 p->sequence[count++] = node;
                 p->heads[t]++;

@@ -56,6 +56,19 @@ SIM_NODISCARD bool sim_precedence_add_sources(struct sim_precedence *precedence)
 
 enum sim_closure sim_precedence_close(struct sim_precedence *precedence);
 
+/* Does all that precedes the node lie among the first heads[s] nodes of each session s? */
+static inline bool sim_precedence_allows(const struct sim_precedence *p, const uint32_t *heads,
+                                         uint32_t node)
+{
+    const uint32_t *before = p->before + (size_t)node * p->sessions->session_count;
+    for (uint32_t s = 0; s < p->sessions->session_count; s++) {
+        if (before[s] > heads[s]) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Does `a` precede `b`? The relation must be closed. */
 static inline bool sim_precedes(const struct sim_precedence *p, uint32_t a, uint32_t b)
 {

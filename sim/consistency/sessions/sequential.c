@@ -126,5 +126,5 @@ static void try_sequential(struct sim_trial *trial)
 void sim_check_sequential(const struct sim_history *history, const struct sim_budget *budget,
                           struct sim_consistency_result *result)
 {
-    sim_try(history, budget, result, try_sequential);
+    sim_try(history, budget, result, try_sequential, 0);
 }

@@ -16,17 +16,6 @@ static uint32_t head_of(const struct sim_sequential *x, uint32_t session)
     return node < x->s->starts[session + 1] ? node : SIM_NODE_NOTHING;
 }
 
-static bool is_enabled(const struct sim_sequential *x, uint32_t node)
-{
-    const uint32_t *before = x->p->before + (size_t)node * x->s->session_count;
-    for (uint32_t t = 0; t < x->s->session_count; t++) {
-        if (before[t] > x->heads[t]) {
-            return false;
-        }
-    }
-    return true;
-}
-
 void sim_sequential_close(struct sim_sequential *x)
 {
     for (bool moved = true; moved;) {
@@ -34,7 +23,7 @@ void sim_sequential_close(struct sim_sequential *x)
         for (uint32_t t = 0; t < x->s->session_count; t++) {
             for (uint32_t node = head_of(x, t);
                  node != SIM_NODE_NOTHING && sim_call_is_pure(x->calls[node].kind) &&
-                 is_enabled(x, node);
+                 sim_precedence_allows(x->p, x->heads, node);
                  node = head_of(x, t)) {
                 const uint32_t state = x->states[x->s->nodes[node].key];
                 if (sim_sequential_step(x, node, state) != state) {
@@ -60,7 +49,7 @@ uint32_t sim_sequential_candidate(const struct sim_sequential *x,
         if (node != SIM_NODE_NOTHING && !sim_call_is_pure(x->calls[node].kind) &&
             x->s->nodes[node].place >= frame->next &&
             (best == SIM_NODE_NOTHING || x->s->nodes[node].place < x->s->nodes[best].place) &&
-            is_enabled(x, node)) {
+            sim_precedence_allows(x->p, x->heads, node)) {
             best = node;
         }
     }
@@ -79,7 +68,7 @@ bool sim_sequential_is_of_use(struct sim_sequential *x, uint32_t node, uint32_t 
     if (state == x->states[n->key]) {
         return false;
     }
-    bool tells = !sim_sequential_gives(&x->calls[node]);
+    bool tells = !sim_call_writes_anew(&x->calls[node]);
     for (uint32_t t = 0; t < x->s->session_count && !tells; t++) {
         const uint32_t head = head_of(x, t);
         if (head != SIM_NODE_NOTHING && head != node && x->s->nodes[head].key == n->key) {

@@ -67,11 +67,6 @@ static inline bool sim_sequential_needs(const struct sim_call *call, uint32_t *s
     return call->kind == SIM_CALL_EXPECT || call->kind == SIM_CALL_SWAP;
 }
 
-static inline bool sim_sequential_gives(const struct sim_call *call)
-{
-    return call->kind == SIM_CALL_SET || call->kind == SIM_CALL_SWAP;
-}
-
 static inline uint32_t sim_sequential_step(struct sim_sequential *x, uint32_t node, uint32_t state)
 {
     x->trial->steps++;

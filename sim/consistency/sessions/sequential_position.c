@@ -25,13 +25,13 @@ static void count(struct sim_sequential *x, uint32_t node, uint32_t by)
     const struct sim_call *call = &x->calls[node];
     uint32_t state;
     x->mandatory += n->optional ? 0 : by;
-    if (sim_sequential_gives(call)) {
+    if (sim_call_writes_anew(call)) {
         x->resets[n->key] += by;
     }
     if (!sim_sequential_is_tracked(x, node)) {
         return;
     }
-    if (sim_sequential_gives(call)) {
+    if (sim_call_writes_anew(call)) {
         x->supply[sim_sequential_slot(x, n->key, call->target)] += by;
     }
     if (sim_sequential_needs(call, &state) && !n->optional) {
@@ -74,7 +74,7 @@ void sim_sequential_take(struct sim_sequential *x, uint32_t node, uint32_t state
     if (state != x->states[n->key]) {
         set_state(x, n->key, state);
     }
-    if (sim_sequential_gives(&x->calls[node]) && sim_sequential_is_tracked(x, node)) {
+    if (sim_call_writes_anew(&x->calls[node]) && sim_sequential_is_tracked(x, node)) {
         x->current[n->key] = sim_sequential_slot(x, n->key, state);
     }
 }

@@ -166,9 +166,11 @@ bool txn_check_orders(struct txn_search *search, uint32_t extra);
 uint32_t txn_components(struct txn_search *search, const struct txn_graph *graph, uint32_t mask,
                         uint32_t *component);
 
+struct txn_shown {
+    char text[64];
+};
 /* Write the name of a key or value. */
-void txn_show(const struct sim_txn_history *history, uint64_t number, char *text,
-              size_t size_bytes);
+struct txn_shown txn_show(const struct sim_txn_history *history, uint64_t number);
 /* If a value was written twice, set the verdict to unknown and name the writers. False if none
  * was. */
 bool txn_tell_twice(const struct sim_txn_history *history, struct sim_consistency_result *result);

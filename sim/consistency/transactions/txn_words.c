@@ -12,33 +12,24 @@ struct text {
 };
 #define put(text, ...) sim_append((text)->at, (text)->size_bytes, __VA_ARGS__)
 
-struct shown {
-    char text[64];
-};
-
 struct named {
     char text[80];
 };
 
-void txn_show(const struct sim_txn_history *h, uint64_t number, char *text, size_t size_bytes)
+struct txn_shown txn_show(const struct sim_txn_history *h, uint64_t number)
 {
+    struct txn_shown shown = {""};
     if (h->show) {
-        h->show(h->show_context, number, text, size_bytes);
+        h->show(h->show_context, number, shown.text, sizeof shown.text);
     } else {
-        (void)snprintf(text, size_bytes, "%" PRIu64, number);
+        (void)snprintf(shown.text, sizeof shown.text, "%" PRIu64, number);
     }
-}
-
-static struct shown show(const struct sim_txn_history *h, uint64_t number)
-{
-    struct shown shown = {""};
-    txn_show(h, number, shown.text, sizeof shown.text);
     return shown;
 }
 
-static struct shown value_of(const struct sim_txn_history *h, uint32_t element)
+static struct txn_shown value_of(const struct sim_txn_history *h, uint32_t element)
 {
-    return show(h, h->elements[element].value);
+    return txn_show(h, h->elements[element].value);
 }
 
 /* "key 5"; where there are lists and registers, which of them. */
@@ -48,7 +39,8 @@ static struct named key_of(const struct sim_txn_history *h, uint32_t key)
     const char *noun = !h->mixed                             ? "key"
                        : h->keys[key].object == SIM_TXN_LIST ? "list"
                                                              : "register";
-    (void)snprintf(named.text, sizeof named.text, "%s %s", noun, show(h, h->keys[key].name).text);
+    (void)snprintf(named.text, sizeof named.text, "%s %s", noun,
+                   txn_show(h, h->keys[key].name).text);
     return named;
 }
 
@@ -68,7 +60,7 @@ static void put_step(struct text *text, const struct sim_txn_history *h,
     const uint32_t object = h->keys[h->elements[step->element].key].object;
     const bool list = object == SIM_TXN_LIST;
     const struct named key = key_of(h, h->elements[step->element].key);
-    const struct shown value = value_of(h, step->element);
+    const struct txn_shown value = value_of(h, step->element);
     const bool seen = step->seen != SIM_TXN_NONE;
     if (object == SIM_TXN_LOG) {
         put(text,
@@ -202,7 +194,7 @@ void sim_txn_words(const struct sim_txn_history *h, uint32_t txn, char *text, si
     for (uint32_t i = t->first; i < t->first + t->count; i++) {
         const struct sim_txn_operation *o = &h->operations[i];
         const char *comma = i > t->first ? "," : "";
-        const struct shown key = show(h, h->keys[o->key].name);
+        const struct txn_shown key = txn_show(h, h->keys[o->key].name);
         if (o->action == SIM_TXN_WRITE) {
             put(&out, "%s %s %s %s", comma, txn_is_list(h, o) ? "append" : "write", key.text,
                 value_of(h, o->element).text);
