@@ -1,5 +1,4 @@
 /* `fallacy compile`: a scenario in the binary format of plans. */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "cli/common/command.h"

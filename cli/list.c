@@ -90,7 +90,6 @@ static size_t file_count; /* nftw() gives its callback no context. */
 
 static int visit(const char *path, const struct stat *stat, int type, struct FTW *where)
 {
-    (void)stat;
     const char *end = strrchr(path, '.');
     const bool scenario = type == FTW_F && end && strcmp(end, ".json") == 0 &&
                           strcmp(path + where->base, "schema.json") != 0;

@@ -1,7 +1,6 @@
 /* `fallacy replay` and `fallacy show`. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "cli/common/command.h"

@@ -1,7 +1,6 @@
 #include "cli/common/catalogue.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "reports/base/errors.h"

@@ -1,7 +1,5 @@
 #include "cli/common/recorder.h"
 
-#include <stdio.h>
-
 #include "cli/common/programs.h"
 #include "nodes/plugin/load.h"
 #include "reports/base/errors.h"

@@ -3,14 +3,12 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
 #include "cli/common/shell_word.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
-#include "reports/page/module/html.h"
 #include "scenarios/src/load/load.h"
 #include "scenarios/src/text/decode.h"
 

@@ -1,5 +1,4 @@
 /* Finds the mistakes in a lesson's steps that show without a run. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

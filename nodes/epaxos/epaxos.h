@@ -117,7 +117,6 @@ bool epaxos_add_conflicts(struct epaxos *e, const struct epaxos_instance *instan
 /* Replace the instance's vote, and append it to the journal. */
 void epaxos_record(struct epaxos *e, struct epaxos_instance *instance,
                    const struct epaxos_vote *vote);
-void epaxos_postpone_recovery(struct epaxos *e, struct epaxos_instance *instance);
 void epaxos_compose(struct epaxos *e, uint32_t kind, const struct epaxos_instance *instance,
                     const struct epaxos_vote *vote);
 bool epaxos_decode(struct epaxos *e, struct store_packet *packet, struct epaxos_message *m);

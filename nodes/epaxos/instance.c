@@ -11,7 +11,7 @@ void epaxos_conflicts_init(struct epaxos *e)
     e->conflicts.row_words = ROW_WORDS;
 }
 
-void epaxos_postpone_recovery(struct epaxos *e, struct epaxos_instance *instance)
+static void epaxos_postpone_recovery(struct epaxos *e, struct epaxos_instance *instance)
 {
     instance->recovers_at_ns =
         sim_monotonic_ns(e->store.env) + store_duration_ns(&e->store, EPAXOS_RECOVERY_TIMEOUT);

@@ -18,7 +18,6 @@ struct prefix {
 
 static void *heap_malloc(void *data, size_t size_bytes)
 {
-    (void)data;
     assert(current);
     if (size_bytes > SIZE_MAX - sizeof(struct prefix)) {
         return NULL;
@@ -34,7 +33,6 @@ static void *heap_malloc(void *data, size_t size_bytes)
 
 static void heap_free(void *data, void *block)
 {
-    (void)data;
     assert(current);
     if (!block) {
         return;

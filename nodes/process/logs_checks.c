@@ -136,7 +136,6 @@ static struct message message_of(const struct sim_told *told)
 
 void logs_agree_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    (void)state;
     if (checks_is_tell(told, WORKLOADS_TELL_ASKED)) {
         put(checker, 0, ASKED_AT, told->words[WORKLOADS_CLIENT], sim_checker_moment(checker).event);
     } else if (checks_is_tell(told, WORKLOADS_TELL_SENT)) {
@@ -150,7 +149,6 @@ void logs_agree_told(void *state, struct sim_checker *checker, const struct sim_
 
 void logs_agree_ended(void *state, struct sim_checker *checker, const struct sim_history_row *row)
 {
-    (void)state;
     const struct sim_operation *operation = &row->operation;
     if (row->outcome != SIM_OUTCOME_OK || sim_checker_kind(checker)->tells == workloads_tells) {
         return;
@@ -202,7 +200,6 @@ uint32_t logs_complete_asks(void *state, struct sim_checker *checker, uint32_t n
 {
     struct logs_complete *logs = state;
     const uint64_t now_ns = sim_checker_now_ns(checker);
-    (void)node;
     if (logs->polls_ns == 0) {
         logs->polls_ns =
             sim_add_sat(now_ns, (uint64_t)sim_checker_setting_named(checker, "quiet_period", 0));

@@ -1,7 +1,6 @@
 /* Clients' operations at a node: their requests to the program, and its answers. */
 #include "nodes/process/process.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "nodes/process/dialect.h"

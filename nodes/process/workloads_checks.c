@@ -59,7 +59,6 @@ static void heal(struct final_reads *reads, const struct sim_checker *checker)
 
 static void note_asked(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    (void)state;
     if (checks_is_tell(told, WORKLOADS_TELL_ASKED)) {
         sim_checker_put(checker, ASKED_NODE, told->words[WORKLOADS_CLIENT],
                         (uint64_t)told->node + 1);
@@ -90,7 +89,6 @@ static uint32_t next_read(const struct final_reads *reads, const struct sim_chec
 static void echoed_ended(void *state, struct sim_checker *checker,
                          const struct sim_history_row *row)
 {
-    (void)state;
     if (ended_ok(row, WORKLOADS_ECHO)) {
         sim_checker_exercise(checker);
         if (row->result != row->operation.value) {
@@ -105,7 +103,6 @@ static void echoed_ended(void *state, struct sim_checker *checker,
 static void unique_ended(void *state, struct sim_checker *checker,
                          const struct sim_history_row *row)
 {
-    (void)state;
     if (ended_ok(row, WORKLOADS_GENERATE)) {
         const uint64_t first =
             sim_checker_get(checker, row->result, 0); /* The node that returned it, plus 1. */
@@ -390,7 +387,6 @@ static const struct sim_figure answered_figures[ANSWERED_FIGURES] = {
 static void answered_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
     struct answered *answered = state;
-    (void)checker;
     if (checks_is_tell(told, WORKLOADS_TELL_MESSAGE)) {
         answered->messages[told->words[0]]++;
     }
@@ -400,7 +396,6 @@ static void answered_ended(void *state, struct sim_checker *checker,
                            const struct sim_history_row *row)
 {
     struct answered *answered = state;
-    (void)checker;
     answered->ended[row->operation.function]++;
     answered->ok[row->operation.function] += row->outcome == SIM_OUTCOME_OK;
 }

@@ -1,7 +1,6 @@
 /* Placeholders such as {address} in commands, files and the environment. "${NAME}" is the shell's.
  */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "nodes/server/server.h"
 #include "sim/host/outside.h"

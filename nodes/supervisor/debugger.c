@@ -2,7 +2,6 @@
  * breakpoints itself, by writing to memory. */
 #include "nodes/supervisor/debugger.h"
 
-#include <inttypes.h>
 #include <termios.h>
 #include <unistd.h>
 

@@ -51,7 +51,7 @@ void zk_tree_init(struct zk_tree *tree, struct sim_env *env)
     }
 }
 
-void zk_tree_release(struct zk_tree *tree, struct sim_env *env)
+static void zk_tree_release(struct zk_tree *tree, struct sim_env *env)
 {
     for (uint32_t i = 0; i < tree->count; i++) {
         sim_release(env, tree->znodes[i].path);

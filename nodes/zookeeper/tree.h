@@ -35,7 +35,6 @@ struct zk_outcome {
 };
 
 void zk_tree_init(struct zk_tree *tree, struct sim_env *env);
-void zk_tree_release(struct zk_tree *tree, struct sim_env *env);
 
 /* NULL if the znode does not exist. Valid until a change. */
 const struct zk_znode *zk_tree_find(const struct zk_tree *tree, const char *path);

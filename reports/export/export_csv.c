@@ -1,32 +1,22 @@
 /* Any table or view as comma-separated values (RFC 4180, except for the line ends: one newline). */
 #include "reports/base/csv_cell.h"
 #include "reports/export/export_internal.h"
+#include "scenarios/src/values/suggest.h"
 
 /* Tables and views of level outcome, and those that only level trace fills. */
 static const char *const of_outcome[] = {
     "recording",     "scenario_set", "plugin",   "run",     "verdict",       "metric", "checkpoint",
     "name",          "runs",         "verdicts", "metrics", "failures",      "sweep",  "causes",
     "measures",      "slowest",      "likelier", "cell",    "cell_metric",   "cells",  "measured",
-    "cell_measured", "over_seeds",   "judged",   "finding", "cell_verdicts", "input"};
-static const char *const of_trace[] = {"event", "events", "messages"};
-
-static bool is_among(const char *name, const char *const *names, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
+    "cell_measured", "over_seeds",   "judged",   "finding", "cell_verdicts", "input",  NULL};
+static const char *const of_trace[] = {"event", "events", "messages", NULL};
 
 enum recording_level export_csv_level(const char *view)
 {
-    if (is_among(view, of_outcome, sizeof of_outcome / sizeof *of_outcome)) {
+    if (suggest_is_listed(of_outcome, view)) {
         return RECORDING_OUTCOME;
     }
-    return is_among(view, of_trace, sizeof of_trace / sizeof *of_trace) ? RECORDING_TRACE
-                                                                        : RECORDING_HISTORY;
+    return suggest_is_listed(of_trace, view) ? RECORDING_TRACE : RECORDING_HISTORY;
 }
 
 /* A query for the view, with its name as in the recording; NULL if there is none. The text lives as

@@ -1,7 +1,6 @@
 #include "reports/reading/migrate.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "reports/reading/opening.h"
 #include "reports/recording/schema.h"
@@ -90,7 +89,6 @@ static bool has(sqlite3 *db, const char *table, const char *column)
 /* In SQL: does the copy have the column, or the table if the column is NULL? */
 static void has_column(sqlite3_context *context, int count, sqlite3_value **arguments)
 {
-    (void)count;
     const char *table = (const char *)sqlite3_value_text(arguments[0]);
     const char *column = (const char *)sqlite3_value_text(arguments[1]);
     sqlite3_result_int(context, table && has(sqlite3_user_data(context), table, column));

@@ -1,6 +1,5 @@
 #include "reports/recording/outcome_names.h"
 
-#include "sim/world/check.h"
 #include "sim/world/world.h"
 
 void recording_each_outcome_name(recording_name_fn name, void *context)

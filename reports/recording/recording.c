@@ -1,6 +1,7 @@
 /* Create, begin, finish and close a recording; and write its outcome rows. */
 #include "reports/recording/recording_internal.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -86,6 +87,12 @@ sqlite3_stmt *recording_prepare(struct recording *recording, const char *sql)
     return statement;
 }
 
+static void bind_number(sqlite3_stmt *statement, int place, bool present, int64_t value)
+{
+    (void)(present ? sqlite3_bind_int64(statement, place, value)
+                   : sqlite3_bind_null(statement, place));
+}
+
 /* Bind the next argument, whose type is given by a letter. */
 static void bind(sqlite3_stmt *statement, int place, char type, va_list *arguments)
 {
@@ -95,30 +102,17 @@ static void bind(sqlite3_stmt *statement, int place, char type, va_list *argumen
         break;
     case 'u': {
         const uint64_t value = va_arg(*arguments, uint64_t);
-        if (value != UINT64_MAX) {
-            sqlite3_bind_int64(statement, place, (int64_t)value);
-        } else {
-            sqlite3_bind_null(statement, place);
-        }
+        bind_number(statement, place, value != UINT64_MAX, (int64_t)value);
         break;
     }
     case 'w': {
         const uint32_t value = va_arg(*arguments, uint32_t);
-        if (value != UINT32_MAX) {
-            sqlite3_bind_int64(statement, place, value);
-        } else {
-            sqlite3_bind_null(statement, place);
-        }
+        bind_number(statement, place, value != UINT32_MAX, value);
         break;
     }
     case 'o': {
         const bool present = va_arg(*arguments, int);
-        const int64_t value = va_arg(*arguments, int64_t);
-        if (present) {
-            sqlite3_bind_int64(statement, place, value);
-        } else {
-            sqlite3_bind_null(statement, place);
-        }
+        bind_number(statement, place, present, va_arg(*arguments, int64_t));
         break;
     }
     case 't':
@@ -163,7 +157,7 @@ struct recording *recording_create(const char *file, char *error, size_t error_b
     struct recording *recording = calloc(1, sizeof *recording);
     const size_t size = strlen(file) + sizeof ".partial";
     if (recording) {
-        recording->file = malloc(size);
+        recording->file = strdup(file);
         recording->partial = malloc(size);
     }
     if (!recording || !recording->file || !recording->partial) {
@@ -171,7 +165,6 @@ struct recording *recording_create(const char *file, char *error, size_t error_b
         recording_discard(recording);
         return NULL;
     }
-    memcpy(recording->file, file, strlen(file) + 1);
     snprintf(recording->partial, size, "%s.partial", file);
     return recording;
 }
@@ -427,11 +420,7 @@ static void add_outages(struct recording *recording, const struct recording_resu
 
 static void hash_text(uint64_t hash, char text[17])
 {
-    static const char digits[] = "0123456789abcdef";
-    for (int i = 0; i < 16; i++) {
-        text[i] = digits[hash >> (60 - 4 * i) & 15];
-    }
-    text[16] = '\0';
+    (void)snprintf(text, 17, "%016" PRIx64, hash);
 }
 
 static void add_checkpoints(struct recording *recording, const struct recording_result *result)

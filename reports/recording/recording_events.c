@@ -48,14 +48,12 @@ static int pending_disconnect(sqlite3_vtab *table)
 
 static int pending_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 {
-    (void)table;
     info->estimatedRows = RECORDING_BATCH;
     return SQLITE_OK;
 }
 
 static int pending_open(sqlite3_vtab *table, sqlite3_vtab_cursor **cursor)
 {
-    (void)table;
     struct pending_cursor *c = calloc(1, sizeof *c);
     *cursor = c ? &c->base : NULL;
     return c ? SQLITE_OK : SQLITE_NOMEM;

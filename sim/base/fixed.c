@@ -4,8 +4,6 @@
  * first three tables again, bit by bit with integers alone. */
 #include "sim/base/fixed.h"
 
-#define Q56_FRACTION ((UINT64_C(1) << 56) - 1)
-
 /* Entry i: 2^64 * 128 / (128 + i), where 2^64 itself is one less to fit. */
 static const uint64_t log2_inverse[128] = {
     0xffffffffffffffff, 0xfe03f80fe03f80fe, 0xfc0fc0fc0fc0fc0f, 0xfa232cf252138abf,

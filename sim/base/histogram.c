@@ -1,5 +1,4 @@
 #include "sim/base/histogram.h"
-#include "sim/base/fixed.h"
 
 #define SUB_BITS 6 /* 64 buckets a doubling. */
 #define SUB_COUNT (1u << SUB_BITS)

@@ -6,7 +6,6 @@
 #include "sim/check/ghost.h"
 #include "sim/consistency/rows.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 /* Beyond these limits a verdict is unknown. The steps run out before the memory does, so that the

@@ -230,28 +230,21 @@ uint32_t sim_workload_plain_write(const struct sim_workload *workload,
     return asked;
 }
 
-bool sim_workload_mixes(const struct sim_workload *workload, const struct sim_node_kind *kind)
+/* Does the workload draw an operation that reads, or one that does not? */
+static bool draws(const struct sim_workload *workload, const struct sim_node_kind *kind, bool reads)
 {
-    bool reads = false;
+    bool found = false;
     for (uint32_t i = 0; i < SIM_FUNCTIONS_MAX; i++) {
-        reads |= i != SIM_TXN && workload->weight[i] && sim_operation_type(kind, i)->reads;
+        found |= i != SIM_TXN && workload->weight[i] && sim_operation_type(kind, i)->reads == reads;
     }
     for (uint32_t i = 0; i < SIM_TXN_FUNCTION_COUNT; i++) {
-        reads |= workload->weight[SIM_TXN] && workload->txn_weight[i] &&
-                 sim_function_reads(sim_txn_function(i));
+        found |= workload->weight[SIM_TXN] && workload->txn_weight[i] &&
+                 sim_function_reads(sim_txn_function(i)) == reads;
     }
-    return reads && !workload->scripted && sim_workload_writes(workload, kind);
+    return found;
 }
 
-bool sim_workload_writes(const struct sim_workload *workload, const struct sim_node_kind *kind)
+bool sim_workload_mixes(const struct sim_workload *workload, const struct sim_node_kind *kind)
 {
-    bool writes = false;
-    for (uint32_t i = 0; i < SIM_FUNCTIONS_MAX; i++) {
-        writes |= i != SIM_TXN && workload->weight[i] && !sim_operation_type(kind, i)->reads;
-    }
-    for (uint32_t i = 0; i < SIM_TXN_FUNCTION_COUNT; i++) {
-        writes |= workload->weight[SIM_TXN] && workload->txn_weight[i] &&
-                  !sim_function_reads(sim_txn_function(i));
-    }
-    return writes;
+    return !workload->scripted && draws(workload, kind, true) && draws(workload, kind, false);
 }

@@ -55,7 +55,7 @@ void sim_codec_u32(struct sim_codec *c, uint32_t *value)
     }
 }
 
-void sim_codec_u8(struct sim_codec *c, uint8_t *value)
+static void sim_codec_u8(struct sim_codec *c, uint8_t *value)
 {
     if (sim_codec_reads(c)) {
         const uint8_t *p = take(c, 1);

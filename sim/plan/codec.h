@@ -27,9 +27,7 @@ void sim_codec_fail(struct sim_codec *codec, enum sim_status status);
 
 void sim_codec_u64(struct sim_codec *codec, uint64_t *value);
 void sim_codec_u32(struct sim_codec *codec, uint32_t *value);
-void sim_codec_u8(struct sim_codec *codec, uint8_t *value);
 void sim_codec_i64(struct sim_codec *codec, int64_t *value);
-/* As 8 bytes. */
 /* As a byte, 0 or 1. */
 void sim_codec_bool(struct sim_codec *codec, bool *value);
 /* Shorter than SIM_NAME_MAX, without a NUL. */

@@ -22,7 +22,9 @@ static bool is_known(const struct sim_plan *plan, uint32_t group,
     return false;
 }
 
-const struct sim_protocol *sim_plan_protocol(const struct sim_plan *plan, uint32_t p)
+/* Protocol `p` of a plan, counted over the kinds of its groups in their order; NULL beyond the
+ * last. Two tables with the same name are the same protocol. */
+static const struct sim_protocol *sim_plan_protocol(const struct sim_plan *plan, uint32_t p)
 {
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_node_kind *kind = plan->nodes[plan->groups[g].first_node].kind;

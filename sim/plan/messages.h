@@ -9,10 +9,6 @@
 
 #include "sim/plan/plan.h"
 
-/* Protocol `p` of a plan, counted over the kinds of its groups in their order; NULL beyond the
- * last. Two tables with the same name are the same protocol. */
-const struct sim_protocol *sim_plan_protocol(const struct sim_plan *plan, uint32_t p);
-
 /* The number of a protocol's first message. The plan must have the protocol. */
 uint32_t sim_protocol_first(const struct sim_plan *plan, const struct sim_protocol *protocol);
 

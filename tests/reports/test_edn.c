@@ -5,6 +5,15 @@
 
 #include "reports/formats/edn/edn.h"
 
+/* "line 3, column 14: this map's last key has no value". */
+static void edn_problem(const struct edn *edn, char *buffer, size_t size_bytes)
+{
+    uint32_t line, column;
+    edn_place(edn, edn->error_at, &line, &column);
+    snprintf(buffer, size_bytes, "line %u, column %u: %s", line, column,
+             edn->reason ? edn->reason : "no error");
+}
+
 /* The tokens of a text, one letter each: a bracket for a collection, `)` for its end. */
 static const char *tokens_of(const char *text, char *out, size_t size)
 {

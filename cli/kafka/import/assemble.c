@@ -1,7 +1,6 @@
 /* Fills the tables of a cluster from a survey, and assumes what no input says. */
 #include "cli/kafka/import/survey.h"
 
-#include <stdlib.h>
 #include <strings.h>
 
 #include "nodes/kafka/common/server.h"

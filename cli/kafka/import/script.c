@@ -3,7 +3,6 @@
  * read. It is named by its line, because its words may be passwords. */
 #include "cli/kafka/import/survey.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "scenarios/src/values/suggest.h"

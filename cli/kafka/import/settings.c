@@ -1,7 +1,6 @@
 /* The settings of the surveyed servers. The model has one value of a setting for all of them. */
 #include "cli/kafka/import/survey.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>

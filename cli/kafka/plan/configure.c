@@ -7,7 +7,6 @@
 #include "cli/kafka/import/survey.h"
 #include "nodes/kafka/common/server.h"
 #include "nodes/kafka/config/keys.h"
-#include "nodes/kafka/metadata/topics.h"
 #include "scenarios/src/values/suggest.h"
 #include "sim/base/text.h"
 

@@ -10,6 +10,7 @@
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/metadata/topics.h"
 #include "reports/base/errors.h"
+#include "scenarios/src/values/suggest.h"
 #include "scenarios/src/write/write.h"
 
 #define OLDEST_RELEASE 309
@@ -46,14 +47,6 @@ enum verify_role verify_role(const struct sim_plan_node *node)
 
 /* ---- Settings ------------------------------------------------------------------------------- */
 
-static bool is_among(const char *const *names, const char *name)
-{
-    while (*names && strcmp(*names, name) != 0) {
-        names++;
-    }
-    return *names != NULL;
-}
-
 bool verify_is_real_setting(const struct sim_plan_node *node, const char *name)
 {
     /* Those that name groups or zones here, and that properties.c writes itself. */
@@ -67,16 +60,17 @@ bool verify_is_real_setting(const struct sim_plan_node *node, const char *name)
                                              "transaction.version",
                                              NULL};
     const enum verify_role role = verify_role(node);
-    if (is_among(translated, name)) {
+    if (suggest_is_listed(translated, name)) {
         return false;
     }
     if (role == VERIFY_CONTROLLER || role == VERIFY_BROKER) {
-        return is_among(kafka_server_keys, name);
+        return suggest_is_listed(kafka_server_keys, name);
     }
-    if (kafka_is_librdkafka(node) && is_among(kafka_librdkafka.keys, name)) {
+    if (kafka_is_librdkafka(node) && suggest_is_listed(kafka_librdkafka.keys, name)) {
         return true;
     }
-    return is_among(role == VERIFY_PRODUCER ? kafka_producer_keys : kafka_consumer_keys, name);
+    return suggest_is_listed(role == VERIFY_PRODUCER ? kafka_producer_keys : kafka_consumer_keys,
+                             name);
 }
 
 static void review_settings(struct review *r, const struct sim_plan_node *node, const char *group)

@@ -11,7 +11,6 @@
 
 #include "cli/common/shell_word.h"
 #include "cli/kafka/verify/verify.h"
-#include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/load/load.h"

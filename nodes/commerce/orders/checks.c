@@ -18,7 +18,6 @@ static bool is_own(const struct sim_told *told, uint32_t tell)
 
 static void charged_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    (void)state;
     if (!is_charge(told)) {
         return;
     }
@@ -31,7 +30,6 @@ static void charged_told(void *state, struct sim_checker *checker, const struct 
 
 static void oversold_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    (void)state;
     if (!is_own(told, ORDERS_RESERVED)) {
         return;
     }
@@ -50,7 +48,6 @@ static void oversold_told(void *state, struct sim_checker *checker, const struct
 
 static void paid_told(void *state, struct sim_checker *checker, const struct sim_told *told)
 {
-    (void)state;
     if (is_charge(told)) {
         sim_checker_put(checker, told->words[0], 0, 1);
     } else if (is_own(told, ORDERS_CONFIRMED)) {

@@ -243,7 +243,6 @@ void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct 
 void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 /* The first call begins the recovery of the logs. */
 bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env);
-void kafka_shut_down(struct kafka_broker *b, struct sim_env *env);
 /* KAFKA_TIMER_SHUTDOWN has fired. */
 void kafka_give_up(struct kafka_broker *b, struct sim_env *env);
 void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);

@@ -3,7 +3,6 @@
 #include "nodes/kafka/common/phases.h"
 #include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/metadata/elect.h"
-#include "sim/process.h"
 
 #define HASTE_NS (10 * SIM_MS)      /* Between heartbeats until it has the metadata. */
 #define SECOND_ASK_NS (50 * SIM_MS) /* Between the first two of a controlled shutdown. */
@@ -141,7 +140,7 @@ void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_
     }
 }
 
-void kafka_shut_down(struct kafka_broker *b, struct sim_env *env)
+static void kafka_shut_down(struct kafka_broker *b, struct sim_env *env)
 {
     if (!sim_setting(env, KAFKA_SET_CONTROLLED_SHUTDOWN)) {
         kafka_stop(b, env);

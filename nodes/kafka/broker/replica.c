@@ -251,7 +251,9 @@ kafka_set kafka_shrink_isr(struct kafka_replica *r, const struct kafka_around *a
     return late;
 }
 
-bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around, int32_t follower)
+/* Propose to add a follower that has fetched; false if it may not join yet. */
+static bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around,
+                             int32_t follower)
 {
     const struct kafka_follower *f = follower_of(r, follower);
     /* A new leader's high watermark may be too low, so the follower must also reach the start of

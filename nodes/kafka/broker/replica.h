@@ -94,8 +94,6 @@ enum kafka_error kafka_latest_offset(const struct kafka_replica *r, bool client,
 
 /* Propose to remove lagging members. Returns the set of them, 0 if there are none. */
 kafka_set kafka_shrink_isr(struct kafka_replica *r, const struct kafka_around *around);
-/* Propose to add a follower that has fetched; false if it may not join yet. */
-bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around, int32_t follower);
 /* The controller has agreed. */
 void kafka_isr_committed(struct kafka_replica *r, const struct kafka_around *around, kafka_set isr,
                          int32_t partition_epoch);

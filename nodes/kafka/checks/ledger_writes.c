@@ -4,7 +4,6 @@
 #include "nodes/kafka/coordinator/transactions.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define UNCLEAN ", after an unclean election"
 

@@ -1,8 +1,6 @@
 /* The safety of the controllers' quorum. */
 #include "nodes/kafka/checks/quorum.h"
 
-#include <inttypes.h>
-
 #include "nodes/kafka/controller/controller.h"
 #include "sim/check/checker.h"
 

@@ -1,7 +1,6 @@
 /* The requests with which a member joins its group, stays in it and leaves it. Their answers set
  * its target, which the next poll applies. */
 #include "nodes/kafka/client/consumer_internal.h"
-#include "nodes/kafka/metadata/image.h"
 
 #define JOIN_MARGIN_NS (5 * SIM_S) /* Beyond the time for which the coordinator may wait. */
 

@@ -17,7 +17,8 @@ const char *const kafka_partitioners[] = {
 
 /* ---- With a key ---------------------------------------------------------------------------- */
 
-int32_t kafka_murmur2(const uint8_t *bytes, uint32_t size)
+/* Kafka's hash of keys, with its own seed. */
+static int32_t kafka_murmur2(const uint8_t *bytes, uint32_t size)
 {
     const uint32_t m = 0x5bd1e995;
     uint32_t h = 0x9747b28c ^ size;

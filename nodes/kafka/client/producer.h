@@ -179,7 +179,4 @@ void kafka_producer_end(struct kafka_producer *p, struct sim_env *env, bool comm
  */
 void kafka_producer_restart(struct kafka_producer *p, struct sim_env *env);
 
-/* Kafka's hash of keys, with its own seed. */
-int32_t kafka_murmur2(const uint8_t *bytes, uint32_t size);
-
 #endif

@@ -5,7 +5,6 @@
  *     AlterPartitionReassignments  (partition 4 | count 4 | a byte for each of 8 replicas)...
  *
  * KAFKA_ELECT_ANY makes that broker the leader wherever it is in sync. */
-#include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/metadata/placement.h"
 

@@ -2,7 +2,6 @@
  * ones, and alters the others. Doing so again, as after a failover, changes nothing. */
 #include <stdio.h>
 
-#include "nodes/kafka/common/settings.h"
 #include "nodes/kafka/controller/controller.h"
 #include "nodes/kafka/metadata/placement.h"
 #include "nodes/kafka/metadata/topics.h"

@@ -1,6 +1,5 @@
 /* Snapshots of the metadata log (KIP-630); see metalog.h. */
 #include "nodes/kafka/kraft/metalog.h"
-#include "nodes/kafka/metadata/image.h"
 #include "sim/base/sort.h"
 
 struct node_in kafka_snapshot_read(const struct kafka_metalog *log, const struct sim_env *env)

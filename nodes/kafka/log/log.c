@@ -1,7 +1,6 @@
 #include "nodes/kafka/log/log.h"
 
 #include "nodes/kafka/log/checkpoint.h"
-#include "nodes/kafka/metadata/image.h"
 
 #define EPOCH_BYTES 12
 #define EPOCHS_SAVED 64 /* The latest ones; the batches have the others. */

@@ -1,7 +1,5 @@
 #include "nodes/kafka/log/sequence.h"
 
-#include "nodes/kafka/metadata/image.h"
-
 struct kafka_sequence *kafka_sequence_of(struct kafka_sequences *sequences, struct sim_env *env,
                                          int64_t producer)
 {

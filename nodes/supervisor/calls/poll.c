@@ -1,8 +1,6 @@
 /* poll and select. A waiting thread keeps its list, so that looking again costs no system call. */
 #include "nodes/supervisor/calls/kernel.h"
 
-#include <sys/select.h>
-
 static const short select_events[3] = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
 
 /* Fill in `revents`, and return how many descriptors have any. */

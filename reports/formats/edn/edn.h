@@ -5,7 +5,7 @@
  *     struct edn edn;
  *     edn_begin(&edn, bytes, size_bytes);
  *     while (edn_next(&edn) > EDN_ERROR) { ... }     // edn.token is the kind of token
- *     if (edn.token == EDN_ERROR) { ... }            // edn_problem() describes it
+ *     if (edn.token == EDN_ERROR) { ... }            // edn.reason says why
  *
  * A collection is its opening token, its elements and EDN_CLOSE; the elements of a map alternate
  * between keys and values, and the reader checks that no value is missing. Commas, comments and
@@ -95,9 +95,6 @@ bool edn_fail(struct edn *edn, const char *reason);
 
 /* Line and column, from 1, of a place in the text. Counts from the beginning: for errors. */
 void edn_place(const struct edn *edn, const char *at, uint32_t *line, uint32_t *column);
-
-/* "line 3, column 14: this map's last key has no value". */
-void edn_problem(const struct edn *edn, char *buffer, size_t size_bytes);
 
 /* The token's name for errors: "a keyword". */
 const char *edn_token_name(enum edn_token token);

@@ -75,14 +75,6 @@ void edn_place(const struct edn *edn, const char *at, uint32_t *line, uint32_t *
     *column = (uint32_t)(at - start) + 1;
 }
 
-void edn_problem(const struct edn *edn, char *buffer, size_t size_bytes)
-{
-    uint32_t line, column;
-    edn_place(edn, edn->error_at, &line, &column);
-    snprintf(buffer, size_bytes, "line %u, column %u: %s", line, column,
-             edn->reason ? edn->reason : "no error");
-}
-
 const char *edn_token_name(enum edn_token token)
 {
     static const char *const names[] = {

@@ -14,10 +14,7 @@ static enum jepsen_kind kind_of_value(struct edn edn)
                   {"append", JEPSEN_TXN},
                   {"send", JEPSEN_LOG},
                   {"poll", JEPSEN_LOG}};
-    if (edn.token != EDN_VECTOR && edn.token != EDN_LIST) {
-        return JEPSEN_EMPTY;
-    }
-    if (edn_next(&edn) != EDN_VECTOR && edn.token != EDN_LIST) {
+    if (!jepsen_is_sequence(&edn) || (edn_next(&edn) != EDN_VECTOR && edn.token != EDN_LIST)) {
         return JEPSEN_EMPTY;
     }
     (void)edn_next(&edn);

@@ -47,4 +47,9 @@ SIM_NODISCARD bool jepsen_events_next(struct jepsen_events *events, struct jepse
 bool jepsen_unexpected(struct history_problem *problem, const struct edn *edn,
                        const char *expected);
 
+static inline bool jepsen_is_sequence(const struct edn *edn)
+{
+    return edn->token == EDN_VECTOR || edn->token == EDN_LIST;
+}
+
 #endif

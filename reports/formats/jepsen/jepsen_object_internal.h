@@ -24,11 +24,6 @@ const struct jepsen_function *jepsen_function_of(const struct edn *keyword);
  * second pass finds them again. */
 void jepsen_survey(const char *bytes, size_t size_bytes, uint32_t *object, bool *pairs);
 
-static inline bool jepsen_is_sequence(const struct edn *edn)
-{
-    return edn->token == EDN_VECTOR || edn->token == EDN_LIST;
-}
-
 static inline bool jepsen_is_collection(const struct edn *edn)
 {
     return edn->token >= EDN_VECTOR;

@@ -42,9 +42,4 @@ bool jepsen_no_memory(struct jepsen_reader *reader);
 /* The number of the key or value that the token is; false after a problem. */
 bool jepsen_atom(struct jepsen_reader *reader, const struct edn *edn, uint64_t *number);
 
-static inline bool jepsen_is_sequence(const struct edn *edn)
-{
-    return edn->token == EDN_VECTOR || edn->token == EDN_LIST;
-}
-
 #endif

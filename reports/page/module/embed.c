@@ -1,13 +1,11 @@
 #include "reports/page/module/embed.h"
 
-#include <stdlib.h>
 #include <sys/stat.h>
 
 #include "reports/base/errors.h"
 #include "reports/page/module/excerpt.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/write/write.h"
-#include "sim/plan/configuration.h"
 
 cJSON *page_embed_entry(struct page_html *html)
 {

@@ -8,13 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static char *copy_text(const char *text)
-{
-    const size_t size = strlen(text) + 1;
-    char *copy = malloc(size);
-    return copy ? memcpy(copy, text, size) : NULL;
-}
-
 /* ---- Top level --------------------------------------------------------------------------- */
 
 static void load_people(struct load *l, const struct json_at *root)
@@ -45,7 +38,7 @@ static void load_people(struct load *l, const struct json_at *root)
         if (texts[i].required && text[0] == '\0') {
             load_expected(l, &at, "a sentence");
         }
-        *texts[i].text = copy_text(text);
+        *texts[i].text = strdup(text);
         l->out_of_memory = l->out_of_memory || !*texts[i].text;
     }
 }
@@ -184,7 +177,7 @@ static void init(struct scenario *scenario, const char *name)
 {
     memset(scenario, 0, sizeof *scenario);
     sim_plan_init(&scenario->plan);
-    scenario->file = copy_text(name);
+    scenario->file = strdup(name);
 }
 
 enum sim_status scenario_parse(struct scenario *scenario, const char *name, const char *text,

@@ -91,7 +91,7 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
             return true;
         }
     }
-    char *copy = malloc(strlen(text) + 1);
+    char *copy = strdup(text);
     char **row = copy ? load_append(l, at, &l->plan->texts, &l->plan->text_count, SIM_TEXTS_MAX,
                                     sizeof *l->plan->texts)
                       : NULL;
@@ -100,7 +100,7 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
         free(copy);
         return false;
     }
-    *row = memcpy(copy, text, strlen(text) + 1);
+    *row = copy;
     const int64_t number = l->plan->text_count - 1;
     *value = (struct sim_value){number, number};
     return true;

@@ -2,7 +2,6 @@
 #include "nodes/plugin/load.h"
 #include "scenarios/src/load/load.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 bool scenario_trusted;

@@ -1,8 +1,6 @@
 /* Scripts: the operations of a workload one by one, instead of drawn at random. */
 #include "scenarios/src/load/load.h"
 
-#include <stdlib.h>
-
 /* {"append": KEY}, or another function: a part of a transaction. */
 static void load_part(struct load *l, const struct json_at *at, const struct sim_workload *w,
                       uint32_t place, struct sim_script_step *step)

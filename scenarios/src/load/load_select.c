@@ -1,7 +1,6 @@
 /* Selectors: the nodes that a fault, a link rule or a condition applies to. */
 #include "scenarios/src/load/load.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 
 static const struct {

@@ -2,8 +2,6 @@
 #include "scenarios/src/load/load.h"
 #include "sim/plan/messages.h"
 
-#include <stdio.h>
-
 /* ---- The swarm --------------------------------------------------------------------------- */
 
 static void set_standard(struct sim_swarm_rule *rule)

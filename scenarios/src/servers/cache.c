@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "scenarios/src/load/load.h"
 #include "scenarios/src/servers/description.h"

@@ -35,8 +35,6 @@ static struct sim_dist constant(uint64_t value)
 /* Put all nodes into one unnamed zone. */
 static bool one_zone(struct sim_plan *plan, uint32_t index, uint32_t detail)
 {
-    (void)index;
-    (void)detail;
     bool one = plan->zone_count == 1 && plan->region_count == 1;
     if (one && strcmp(plan->zones[0].name, "local") == 0) {
         return false;
@@ -56,8 +54,6 @@ static bool one_zone(struct sim_plan *plan, uint32_t index, uint32_t detail)
 
 static bool no_shuffle(struct sim_plan *plan, uint32_t index, uint32_t detail)
 {
-    (void)index;
-    (void)detail;
     const bool shuffled = plan->shuffle_ties;
     plan->shuffle_ties = false;
     return shuffled;
@@ -217,7 +213,6 @@ static bool standard_client(struct sim_plan *plan, uint32_t workload, uint32_t r
 /* Each operation is sent once. */
 static bool one_attempt(struct sim_plan *plan, uint32_t workload, uint32_t detail)
 {
-    (void)detail;
     const bool changed = plan->workloads[workload].attempts != 1;
     plan->workloads[workload].attempts = 1;
     return changed;
@@ -228,7 +223,6 @@ static bool one_attempt(struct sim_plan *plan, uint32_t workload, uint32_t detai
 /* Remove administrators who change nothing. */
 static bool no_administrator(struct sim_plan *plan, uint32_t index, uint32_t detail)
 {
-    (void)detail;
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         struct sim_fault *f = &plan->faults[i];
         if (f->administrator == index) {

@@ -2,7 +2,6 @@
  * random streams, so other seeds may be needed. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "scenarios/src/shrink/shrink.h"
 #include "sim/plan/configuration.h"

@@ -1,6 +1,5 @@
 /* Reads a table of round-trip times. */
 #include <ctype.h>
-#include <stdio.h>
 #include <strings.h>
 
 #include "scenarios/src/text/csv.h"

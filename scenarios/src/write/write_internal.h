@@ -55,7 +55,6 @@ void write_sides(struct write *w, cJSON *object, const char *key, const struct s
 /* "between", or "from" and "to"; nothing for all nodes in both directions. */
 void write_ends(struct write *w, cJSON *object, const struct sim_selection *from,
                 const struct sim_selection *to, bool one_way);
-bool write_is_everybody(const struct sim_selection *selection);
 /* A kind whose nodes the selection may hold; NULL if there are none. */
 const struct sim_node_kind *write_kind_of(const struct write *w,
                                           const struct sim_selection *selection);

@@ -287,7 +287,7 @@ void write_sides(struct write *w, cJSON *object, const char *key, const struct s
     put_selection(w, sides, NULL, other);
 }
 
-bool write_is_everybody(const struct sim_selection *selection)
+static bool write_is_everybody(const struct sim_selection *selection)
 {
     return selection->count == 2 && selection->selectors[0].kind == SIM_SELECT_ALL &&
            selection->selectors[1].kind == SIM_SELECT_CLIENTS;
