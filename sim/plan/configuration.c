@@ -1,5 +1,7 @@
 #include "sim/plan/configuration.h"
 
+#include <stdlib.h>
+
 uint32_t sim_setting_named(const struct sim_node_kind *kind, const char *name)
 {
     for (uint32_t i = 0; i < kind->setting_count; i++) {
@@ -56,6 +58,7 @@ bool sim_plan_is_refused(const struct sim_plan *plan)
             c->review(plan, g, &silent.review);
         }
     }
+    free(silent.review.memo);
     return silent.refused;
 }
 

@@ -19,6 +19,7 @@ struct sim_review {
                       const char *const *known);
     /* The scenario runs, but its author should know what the settings mean. */
     void (*warn)(struct sim_review *review, const char *setting, const char *message);
+    void *memo; /* Kafka's notes from one group to the next; the caller frees it. */
 };
 
 /* Another name of a setting or, with `value`, of one of its values. */

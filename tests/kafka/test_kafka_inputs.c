@@ -504,6 +504,29 @@ Test(kafka_inputs, finds_commands_wherever_an_input_has_them)
     }
 }
 
+Test(kafka_inputs, finds_the_first_creation_of_each_topic_in_each_cluster)
+{
+#define CLUSTER(n, topics, read)                                                                   \
+    "{\"kind\": \"kafka_controller\", \"name\": \"c" n "\", \"config\": {\"topics\": \"" topics    \
+    "\"}},"                                                                                        \
+    "{\"kind\": \"kafka_broker\", \"name\": \"b" n                                                 \
+    "\", \"config\": {\"controller.quorum.bootstrap.servers\": \"c" n "\"}},"                      \
+    "{\"kind\": \"kafka_producer\", \"name\": \"p" n                                               \
+    "\", \"config\": {\"bootstrap.servers\": \"b" n "\", \"topic\": \"" read "\"}}"
+    write_file("s.json",
+               "{\"title\": \"t\", \"why\": \"w\", \"duration\": \"6s\", \"nodes\": [" CLUSTER(
+                   "x", "--topic ab --partitions 2; --topic a",
+                   "a,ab") "," CLUSTER("y", "--topic b", "b") "]}");
+    EXPECT_EXIT(0, "run $D/s.json", "seed 1");
+    EXPECT_EXIT(2, "run $D/s.json --set 'nodes[5].config.topic=a'", "does not create a");
+    EXPECT_EXIT(2, "run $D/s.json --set 'nodes[3].config.topics=--alter --topic b'",
+                "never created");
+    EXPECT_EXIT(2,
+                "run $D/s.json --set 'nodes[3].config.topics=--topic b --partitions 2; --topic b "
+                "--partitions 3'",
+                "only --alter");
+}
+
 /* ---- --set, and gaps ----------------------------------------------------------------------- */
 
 Test(kafka_inputs, lets_set_replace_what_the_inputs_say_or_lack)

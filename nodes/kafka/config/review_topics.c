@@ -7,9 +7,6 @@
 
 #include <stdlib.h>
 
-#define NAME_BITS 24
-#define SHORT_TEXT 2000 /* A search through so few topics costs less than a table. */
-
 struct cluster {
     const struct sim_plan *plan;
     const struct sim_plan_node *controller; /* It creates the topics; in ZooKeeper mode a broker. */
@@ -51,37 +48,65 @@ static const char *topics_at(const struct cluster *c, uint32_t step)
     return text < 0 ? "" : c->plan->texts[text];
 }
 
-/* Skip the commands before the first that has this name; none if no command has it. */
-static const char *skip_to(const char *text, const char *name)
+/* The review's memo: a hash table of the places where a cluster first creates each topic. */
+struct creations {
+    const struct sim_plan_node *controller;
+    bool has_error; /* The orders after it are unknown; that error is reported instead. */
+    size_t count;
+    const char *texts[];
+};
+
+/* The slot of a topic. If it is not empty, `order` is read from it. */
+static const char **slot_of(const struct cluster *c, struct creations *table, const char *name,
+                            struct kafka_topic_order *order)
 {
-    const char *at = memmem(text, strlen(text), name, strlen(name)); /* Faster than strstr(). */
-    while (at && at > text && *at != ';') {
-        at--;
+    for (uint64_t i = sim_hash_bytes(name, strlen(name));; i++) {
+        const char **slot = &table->texts[i % table->count];
+        struct kafka_topic_reader reader = {.text = *slot ? *slot : "",
+                                            .ids = ids_of(c->plan, c->controller)};
+        if (!kafka_topic_next(&reader, order) || strcmp(order->topic.name, name) == 0) {
+            return slot;
+        }
     }
-    return at ? at : text;
+}
+
+static struct creations *list_creations(const struct cluster *c)
+{
+    size_t count = 1;
+    for (uint32_t step = 0; step <= c->plan->fault_count; step++) {
+        count += strlen(topics_at(c, step)) / 4; /* Twice as many as there can be orders. */
+    }
+    struct creations *table = calloc(1, sizeof *table + count * sizeof *table->texts);
+    for (uint32_t step = 0; table && step <= c->plan->fault_count; step++) {
+        struct kafka_topic_reader reader = {.text = topics_at(c, step),
+                                            .ids = ids_of(c->plan, c->controller)};
+        struct kafka_topic_order order, first;
+        table->controller = c->controller;
+        table->count = count;
+        for (const char *text = reader.text; kafka_topic_next(&reader, &order);
+             text = reader.text) {
+            const char **slot = slot_of(c, table, order.topic.name, &first);
+            *slot = *slot || order.alters ? *slot : text;
+        }
+        table->has_error |= reader.error[0] != '\0';
+    }
+    return table;
 }
 
 /* The first order that creates a topic, with the defaults filled in; false if there is none. */
 static bool find_creation(const struct cluster *c, const char *name,
-                          struct kafka_topic_order *order)
+                          struct kafka_topic_order *order, struct sim_review *review)
 {
-    for (uint32_t step = 0; step <= c->plan->fault_count; step++) {
-        struct kafka_topic_reader reader = {.text = skip_to(topics_at(c, step), name),
-                                            .ids = ids_of(c->plan, c->controller)};
-        while (kafka_topic_next(&reader, order)) {
-            if (!order->alters && strcmp(order->topic.name, name) == 0) {
-                order->topic.partitions +=
-                    order->topic.partitions
-                        ? 0
-                        : (uint32_t)kafka_value(c->controller, "num.partitions");
-                return true;
-            }
-        }
-        if (reader.error[0]) {
-            return true; /* Unknown; that error is reported instead. */
-        }
+    struct creations *table = review->memo;
+    if (!table || table->controller != c->controller) {
+        free(table);
+        review->memo = table = list_creations(c);
     }
-    return false;
+    const bool found = table && (*slot_of(c, table, name, order) || table->has_error);
+    if (found && order->topic.partitions == 0) {
+        order->topic.partitions = (uint32_t)kafka_value(c->controller, "num.partitions");
+    }
+    return found;
 }
 
 static void review_replicas(const struct cluster *c, struct sim_review *review, const char *setting,
@@ -113,20 +138,11 @@ static bool is_shrunk(const struct cluster *c, const struct kafka_topic_order *o
     return false;
 }
 
-/* `seen` has a bit for the hash of each name so far, or is NULL. An order with a new name is the
- * first, which saves a search through all topics. */
 static void review_order(const struct cluster *c, const struct kafka_topic_order *order,
-                         uint32_t step, uint8_t *seen, struct sim_review *review)
+                         uint32_t step, struct sim_review *review)
 {
     const char *name = order->topic.name;
-    const uint64_t hash = sim_hash_bytes(name, strlen(name)) % (1 << NAME_BITS);
-    const bool is_first = seen && !(seen[hash / 8] >> hash % 8 & 1) && !order->alters;
-    struct kafka_topic_order first = *order;
-    first.topic.partitions +=
-        first.topic.partitions ? 0 : (uint32_t)kafka_value(c->controller, "num.partitions");
-    if (seen) {
-        seen[hash / 8] |= (uint8_t)(1 << hash % 8);
-    }
+    struct kafka_topic_order first;
     if (c->broker_count < KAFKA_BROKERS_MAX && order->assigned >> c->broker_count) {
         kafka_refuse(review, "topics",
                      "INVALID_REPLICA_ASSIGNMENT: %.100s names broker %d; the ids are %d to %d",
@@ -139,7 +155,7 @@ static void review_order(const struct cluster *c, const struct kafka_topic_order
                      "INVALID_REPLICA_ASSIGNMENT: the partitions of %.100s have different numbers "
                      "of replicas",
                      name);
-    } else if (!is_first && !find_creation(c, name, &first)) {
+    } else if (!find_creation(c, name, &first, review)) {
         kafka_refuse(review, "topics",
                      "UNKNOWN_TOPIC_OR_PARTITION: %.100s is altered, but never created", name);
     } else if (order->topic.partitions &&
@@ -277,8 +293,6 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
     }
     uint32_t warned = 0;
     uint64_t partitions = 0;
-    uint8_t *seen =
-        c.plan && strlen(topics_at(&c, 0)) > SHORT_TEXT ? calloc(1 << NAME_BITS >> 3, 1) : NULL;
     for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
         struct kafka_topic_reader reader = {.text = topics_at(&c, step),
                                             .ids = ids_of(plan, c.controller),
@@ -286,7 +300,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
                                             .context = review};
         struct kafka_topic_order order;
         while (kafka_topic_next(&reader, &order)) {
-            review_order(&c, &order, step, seen, review);
+            review_order(&c, &order, step, review);
             warn_of_configs(&c, &order, &warned, review);
             partitions += order.alters ? 0 : order.topic.partitions;
         }
@@ -294,7 +308,6 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
             kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);
         }
     }
-    free(seen);
     if (c.plan) {
         warn_of_full_fetches(plan, brokers, partitions, review);
     }
@@ -321,8 +334,8 @@ static void review_topic_list(const struct cluster *c, const struct sim_plan_nod
     uint32_t count = 0;
     uint32_t partitions = 0;
     for (; kafka_topic_listed(list, count, name); count++) {
-        struct kafka_topic_order order;
-        if (!find_creation(c, name, &order)) {
+        struct kafka_topic_order order = {0};
+        if (!find_creation(c, name, &order, review)) {
             kafka_refuse(review, setting,
                          "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not "
                          "create %.100s",

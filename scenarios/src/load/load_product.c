@@ -428,4 +428,5 @@ void load_review_products(struct load *l, const struct json_at *root)
     if (l->scenario->error_count == 0 && !l->out_of_memory) { /* Else the plan is incomplete. */
         for_each_group(&p, root, review_group);
     }
+    free(p.review.memo);
 }
