@@ -84,21 +84,16 @@ static void review_replication(const struct sim_value *v, int64_t backups,
         review->refuse(review, "min_replicas_to_write",
                        "the group has fewer backups than this, so every write would be refused");
     }
-    if (v[PB_MIN_REPLICAS].low > 0 && v[PB_MAX_LAG].low < v[PB_HEARTBEAT].low) {
-        review->warn(review, "min_replicas_max_lag",
-                     "this is below heartbeat_interval, so writes are refused even when the "
-                     "backups are healthy");
-    }
-    if (mode == PB_SYNC && v[PB_FAILOVER].low != PB_BY_LEASE) {
-        review->warn(review, "mode",
-                     "only the failover lease removes a server from the synchronous set, so writes "
-                     "stop while any server is unreachable");
-    }
-    if (mode == PB_ASYNC && v[PB_PROMOTION].low == PB_OF_QUORUM) {
-        review->warn(
-            review, "promotion",
-            "in async mode only the primary has every write, so a failover waits for all servers");
-    }
+    sim_warn_if(review, v[PB_MIN_REPLICAS].low > 0 && v[PB_MAX_LAG].low < v[PB_HEARTBEAT].low,
+                "min_replicas_max_lag",
+                "this is below heartbeat_interval, so writes are refused even when the "
+                "backups are healthy");
+    sim_warn_if(review, mode == PB_SYNC && v[PB_FAILOVER].low != PB_BY_LEASE, "mode",
+                "only the failover lease removes a server from the synchronous set, so writes "
+                "stop while any server is unreachable");
+    sim_warn_if(
+        review, mode == PB_ASYNC && v[PB_PROMOTION].low == PB_OF_QUORUM, "promotion",
+        "in async mode only the primary has every write, so a failover waits for all servers");
 }
 
 static void review_archive(const struct sim_value *v, int64_t backups, struct sim_review *review)
@@ -126,31 +121,26 @@ static void review_failover(const struct sim_value *v, int64_t monitors, struct 
         review->refuse(review, failover == PB_BY_LEASE ? "lease" : "down_after",
                        "this must be above heartbeat_interval, or a healthy primary is replaced");
     }
-    if (failover != PB_ONE_MONITOR && monitors < 3) {
-        review->warn(review, "failover",
-                     "with fewer than 3 monitors, the loss of one leaves no majority");
-    }
+    sim_warn_if(review, failover != PB_ONE_MONITOR && monitors < 3, "failover",
+                "with fewer than 3 monitors, the loss of one leaves no majority");
 }
 
 static void review_patroni(const struct sim_plan *plan, const struct sim_value *v,
                            struct sim_review *review)
 {
-    if (plan->fault_count + plan->swarm_count > 0) {
-        review->warn(review, "profile",
-                     "the model lacks Patroni's failsafe_mode, primary_start_timeout and watchdog, "
-                     "and a demoted primary does not retake its unexpired lease");
-    }
-    if (plan->fault_count + plan->swarm_count > 0 && v[PB_MODE].low == PB_SYNC) {
-        review->warn(review, "sync_timeout",
-                     "the model drops a silent backup after this time; Patroni waits until its "
-                     "connection ends or its key expires, which can take a ttl or more");
-    }
-    if (v[PB_LEASE].low < PATRONI_TTL_MIN ||
-        v[PB_HEARTBEAT].low + 2 * v[PB_RETRY_TIMEOUT].low > v[PB_LEASE].low) {
-        review->warn(review, "lease",
-                     "Patroni would change these times, because its ttl is at least 20 s and at "
-                     "least loop_wait + 2 * retry_timeout; the model keeps them");
-    }
+    sim_warn_if(review, plan->fault_count + plan->swarm_count > 0, "profile",
+                "the model lacks Patroni's failsafe_mode, primary_start_timeout and watchdog, "
+                "and a demoted primary does not retake its unexpired lease");
+    sim_warn_if(review, plan->fault_count + plan->swarm_count > 0 && v[PB_MODE].low == PB_SYNC,
+                "sync_timeout",
+                "the model drops a silent backup after this time; Patroni waits until its "
+                "connection ends or its key expires, which can take a ttl or more");
+    sim_warn_if(review,
+                v[PB_LEASE].low < PATRONI_TTL_MIN ||
+                    v[PB_HEARTBEAT].low + 2 * v[PB_RETRY_TIMEOUT].low > v[PB_LEASE].low,
+                "lease",
+                "Patroni would change these times, because its ttl is at least 20 s and at "
+                "least loop_wait + 2 * retry_timeout; the model keeps them");
 }
 
 static void review_group(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
@@ -168,19 +158,26 @@ static void review_group(const struct sim_plan *plan, uint32_t group, struct sim
     if (node->kind != &primary_backup_kind) {
         return;
     }
+    const int64_t failover = node->settings[PB_FAILOVER].low;
     review_replication(node->settings, plan->groups[group].node_count - 1, review);
-    if (node->settings[PB_FAILOVER_LAG].low > 0 && node->settings[PB_FAILOVER].low != PB_BY_LEASE) {
-        review->warn(review, "maximum_lag_on_failover",
-                     "this has no effect without the failover lease, whose renewals report the "
-                     "primary's position");
-    }
+    sim_warn_if(review, node->settings[PB_FAILOVER_LAG].low > 0 && failover != PB_BY_LEASE,
+                "maximum_lag_on_failover",
+                "this has no effect without the failover lease, whose renewals report the "
+                "primary's position");
+    sim_warn_if(review,
+                node->settings[PB_PROFILE].low &&
+                    (failover == PB_SENTINEL || failover == PB_ORCHESTRATOR) &&
+                    plan->fault_count + plan->swarm_count > 0,
+                "profile",
+                "in the model a failover does not delay the next, and a deposed primary steps down "
+                "at its first contact with the new one");
     if (is_patroni(node->settings)) {
         review_patroni(plan, node->settings, review);
     }
     if (node->settings[PB_ARCHIVE_INTERVAL].low > 0) {
         review_archive(node->settings, plan->groups[group].node_count - 1, review);
     }
-    if (node->settings[PB_FAILOVER].low != PB_MANUAL) {
+    if (failover != PB_MANUAL) {
         review_failover(node->settings, plan->groups[other].node_count, review);
     }
 }

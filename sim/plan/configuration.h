@@ -22,6 +22,14 @@ struct sim_review {
     void *memo; /* Kafka's notes from one group to the next; the caller frees it. */
 };
 
+static inline void sim_warn_if(struct sim_review *review, bool applies, const char *setting,
+                               const char *message)
+{
+    if (applies) {
+        review->warn(review, setting, message);
+    }
+}
+
 /* Another name of a setting or, with `value`, of one of its values. */
 struct sim_alias {
     const char *key;

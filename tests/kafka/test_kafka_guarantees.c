@@ -153,6 +153,27 @@ Test(kafka_guarantees, a_run_names_the_rules_of_a_release_that_it_lacks_or_break
     remove_folder();
 }
 
+#define IDLE WRITER "throughput=1"
+
+Test(kafka_guarantees, a_run_names_the_timeouts_that_it_lacks_only_if_it_can_reach_them)
+{
+    make_folder();
+    EXPECT_EXIT(0, PAUSE WRITER "transactional.id=t", "seed 1");
+    cr_expect(!strstr(output, "Warning"), "%s", output);
+    EXPECT_EXIT(0, PAUSE WRITER "transactional.id=t" WRITER "max.block.ms=30000", "repeats them");
+    EXPECT_EXIT(0, PAUSE IDLE " --set duration=541s", "producer.connections.max.idle.ms",
+                "never bootstrap again");
+    cr_expect(!strstr(output, "consumer.connections.max.idle.ms"));
+    EXPECT_EXIT(0, "run scenarios/kafka_zookeeper/migration_to_kraft.json", "user_timeout",
+                "never expires its own session", "never give up registering");
+    EXPECT_EXIT(0, "run tests/kafka/old_group_keeps_offsets.json", "KIP-211");
+    EXPECT_EXIT(0, "run tests/kafka/old_group_keeps_offsets.json --set duration=59s", "seed 1");
+    cr_expect(!strstr(output, "Warning"), "%s", output);
+    EXPECT_EXIT(0, "run scenarios/incidents/redis_2013_sentinel_split_brain.json",
+                "does not delay the next");
+    remove_folder();
+}
+
 #define TWO                                                                                        \
     "run scenarios/kafka/K19_first_consumer_polls.json --set 'checks=[\"group_joined\"]' --set "   \
     "'expect={}'"

@@ -295,13 +295,13 @@ static void review_limits(const struct sim_plan *plan, uint32_t group, struct si
                 levels[i].highest);
         }
     }
-    if (node->kind == &kafka_controller_kind &&
-        kafka_value(node, "broker.heartbeat.interval.ms") >=
-            kafka_value(node, "broker.session.timeout.ms")) {
-        review->warn(review, "broker.session.timeout.ms",
-                     "healthy brokers can be fenced, because broker.heartbeat.interval.ms is at "
-                     "least as long");
-    }
+    sim_warn_if(review,
+                node->kind == &kafka_controller_kind &&
+                    kafka_value(node, "broker.heartbeat.interval.ms") >=
+                        kafka_value(node, "broker.session.timeout.ms"),
+                "broker.session.timeout.ms",
+                "healthy brokers can be fenced, because broker.heartbeat.interval.ms is at "
+                "least as long");
 }
 
 /* The two times of KIP-848 each have a minimum and a maximum. */
@@ -333,12 +333,13 @@ static void review_roles(const struct sim_plan *plan, const struct sim_plan_node
                          struct sim_review *review)
 {
     const int64_t roles = kafka_value(node, "process.roles");
-    if (node->kind == &kafka_broker_kind && roles >= 0 && strstr(plan->texts[roles], "broker") &&
-        strstr(plan->texts[roles], "controller")) {
-        review->warn(review, "process.roles",
-                     "the model has separate broker and controller nodes; to simulate a combined "
-                     "node, name one of each in every fault");
-    }
+    sim_warn_if(review,
+                node->kind == &kafka_broker_kind && roles >= 0 &&
+                    strstr(plan->texts[roles], "broker") &&
+                    strstr(plan->texts[roles], "controller"),
+                "process.roles",
+                "the model has separate broker and controller nodes; to simulate a combined "
+                "node, name one of each in every fault");
 }
 
 #define ANY_FAULT SIM_FAULT_KIND_COUNT
@@ -362,13 +363,12 @@ static uint32_t hit_count(const struct sim_plan *plan, uint32_t group, enum sim_
 
 static void review_wipes(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
-    if (sim_group_node(plan, group)->kind == &kafka_controller_kind &&
-        hit_count(plan, group, SIM_FAULT_WIPE) == plan->groups[group].node_count) {
-        review->warn(
-            review, "topics",
-            "if all controllers lose their disks, Kafka's topics are gone; the model has "
-            "no topic ids, so it creates them again, and the brokers serve their old logs");
-    }
+    sim_warn_if(review,
+                sim_group_node(plan, group)->kind == &kafka_controller_kind &&
+                    hit_count(plan, group, SIM_FAULT_WIPE) == plan->groups[group].node_count,
+                "topics",
+                "if all controllers lose their disks, Kafka's topics are gone; the model has "
+                "no topic ids, so it creates them again, and the brokers serve their old logs");
 }
 
 static bool may_hit(const struct sim_plan *plan, uint32_t group)
@@ -396,17 +396,15 @@ static void review_history(const struct sim_plan *plan, uint32_t group, struct s
                                       (kafka_value(client, "group.id") >= 0 ||
                                        kafka_value(client, "transactional.id") >= 0));
     }
-    if (coordinates && (imported || plan->duration_ns >= 3600 * SIM_S) &&
-        !kafka_is_given(node, "coordinator.load.time")) {
-        review->warn(review, "coordinator.load.time",
-                     "a new coordinator loads as fast as if its log were nearly empty; set this to "
-                     "the time in your brokers' log lines \"Finished loading\"");
-    }
-    if (imported && !kafka_is_given(node, "jvm.start.time")) {
-        review->warn(review, "jvm.start.time",
-                     "the run starts with empty logs, so after a crash or kill a broker returns "
-                     "sooner than yours, which must first recover their logs; add that time here");
-    }
+    sim_warn_if(review,
+                coordinates && (imported || plan->duration_ns >= 3600 * SIM_S) &&
+                    !kafka_is_given(node, "coordinator.load.time"),
+                "coordinator.load.time",
+                "a new coordinator loads as fast as if its log were nearly empty; set this to "
+                "the time in your brokers' log lines \"Finished loading\"");
+    sim_warn_if(review, imported && !kafka_is_given(node, "jvm.start.time"), "jvm.start.time",
+                "the run starts with empty logs, so after a crash or kill a broker returns "
+                "sooner than yours, which must first recover their logs; add that time here");
 }
 
 /* Rules of the servers of some releases that the model lacks. */
@@ -424,6 +422,23 @@ static void review_release(const struct sim_plan *plan, uint32_t group, struct s
                      "the model's candidates do not back off after a lost election, as Kafka's do "
                      "before 4.1 (controller.quorum.election.backoff.max.ms)");
     }
+    const int64_t run_ms =
+        plan->fault_count + plan->swarm_count ? (int64_t)(plan->duration_ns / SIM_MS) : 0;
+    const bool zookeeper = is_broker && kafka_value(node, "zookeeper.connect") >= 0;
+    sim_warn_if(review, zookeeper && run_ms > 5000, "zookeeper.connect",
+                "the model's connections break after the link's user_timeout, by default 5 s; "
+                "Linux tries for 15 minutes");
+    sim_warn_if(review,
+                zookeeper && release >= 309 &&
+                    run_ms > kafka_value(node, "zookeeper.session.timeout.ms") * 4 / 3,
+                "zookeeper.session.timeout.ms",
+                "the model's client never expires its own session, as ZooKeeper's does from 3.9.3 "
+                "on after 4/3 of this time without a server");
+    sim_warn_if(review,
+                zookeeper && node->settings[KAFKA_SET_CONTROLLERS].low >= 0 &&
+                    run_ms > kafka_value(node, "initial.broker.registration.timeout.ms"),
+                "initial.broker.registration.timeout.ms",
+                "the model's migrating brokers never give up registering with KRaft");
     for (uint32_t i = 0; is_broker && release >= 400 && i < plan->fault_count; i++) {
         if (plan->faults[i].kind == SIM_FAULT_CLOCK_STEP) {
             review->warn(review, "kafka.version",

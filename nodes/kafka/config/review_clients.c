@@ -48,11 +48,6 @@ static void review_producer(const struct sim_plan *plan, const struct sim_plan_n
         review_limits(plan, node, review, "INVALID_TRANSACTION_TIMEOUT", "transaction.timeout.ms",
                       "", "transaction.max.timeout.ms");
     }
-    if (idempotent && plan->duration_ns >= 86400 * SIM_S) {
-        review->warn(
-            review, "enable.idempotence",
-            "the model's producer ids never expire; Kafka forgets an idle one after a day");
-    }
     if (kafka_is_librdkafka(node)) {
         return;
     }
@@ -153,10 +148,8 @@ static const struct {
 
 /* Pairs of versions that cannot talk, and rules of old versions that the model lacks. */
 static void review_versions(const struct sim_plan *plan, const struct sim_plan_node *node,
-                            struct sim_review *review)
+                            const struct sim_plan_node *broker, struct sim_review *review)
 {
-    const struct sim_plan_node *broker =
-        sim_group_node(plan, (uint32_t)kafka_value(node, "bootstrap.servers"));
     const uint32_t theirs = kafka_release(kafka_value(broker, "kafka.version"));
     const uint32_t own =
         kafka_is_librdkafka(node) ? 399 : kafka_release(kafka_value(node, "kafka.version"));
@@ -167,36 +160,74 @@ static void review_versions(const struct sim_plan *plan, const struct sim_plan_n
             "UNSUPPORTED_VERSION: Kafka 4 works only with brokers and clients from 2.1 on");
     }
     for (size_t i = 0; i < sizeof later / sizeof *later; i++) {
-        if (own < later[i].release && kafka_is_given(node, later[i].setting)) {
-            review->warn(review, later[i].setting, "a client of this kafka.version ignores this");
-        }
+        sim_warn_if(review, own < later[i].release && kafka_is_given(node, later[i].setting),
+                    later[i].setting, "a client of this kafka.version ignores this");
     }
-    if (own < 207 && plan->fault_count + plan->swarm_count > 0) {
-        review->warn(review, "socket.connection.setup.timeout.ms",
-                     "the model applies this limit, but before 2.7 a client waits for the "
-                     "operating system to give up a connection (KIP-601)");
-    }
+    sim_warn_if(review, own < 207 && plan->fault_count + plan->swarm_count > 0,
+                "socket.connection.setup.timeout.ms",
+                "the model applies this limit, but before 2.7 a client waits for the "
+                "operating system to give up a connection (KIP-601)");
     if (own == 11 && kafka_value(node, "enable.idempotence") > 0 &&
         kafka_value(node, KAFKA_IN_FLIGHT) > 1) {
         kafka_refuse(review, KAFKA_IN_FLIGHT,
                      "ConfigException: an idempotent producer of 0.11 allows 1 request in flight");
     }
-    if (older < 205 && kafka_value(node, "enable.idempotence") > 0) {
-        review->warn(review, "kafka.version",
-                     "the model closes gaps in sequence numbers and fences the offsets of "
-                     "transactions as Kafka does only from 2.5 on (KIP-360, KIP-447)");
-    }
-    if (own < 10 && theirs >= 10 && kafka_value(node, "group.protocol") >= 0) {
-        review->warn(review, "kafka.version",
-                     "the model lets this consumer fetch an oversized record, at which Kafka's "
-                     "would stop (KIP-74)");
-    }
+    sim_warn_if(review, older < 205 && kafka_value(node, "enable.idempotence") > 0, "kafka.version",
+                "the model closes gaps in sequence numbers and fences the offsets of "
+                "transactions as Kafka does only from 2.5 on (KIP-360, KIP-447)");
+    sim_warn_if(review, own < 10 && theirs >= 10 && kafka_value(node, "group.protocol") >= 0,
+                "kafka.version",
+                "the model lets this consumer fetch an oversized record, at which Kafka's "
+                "would stop (KIP-74)");
+}
+
+/* Time-outs that the model lacks, if the run lasts long enough for them. */
+static void review_timeouts(const struct sim_plan *plan, const struct sim_plan_node *node,
+                            const struct sim_plan_node *broker, struct sim_review *review)
+{
+    const int64_t run_ms = (int64_t)(plan->duration_ns / SIM_MS);
+    const bool java_with_faults =
+        !kafka_is_librdkafka(node) && plan->fault_count + plan->swarm_count > 0;
+    const uint32_t own = kafka_release(kafka_value(node, "kafka.version"));
+    sim_warn_if(review, run_ms > (kafka_is_librdkafka(node) ? 600000 : 540000),
+                "connections.max.idle.ms",
+                "the model keeps idle connections; Java clients close them after 9 minutes, "
+                "brokers after 10");
+    sim_warn_if(review, run_ms >= 86400000 && kafka_value(node, "enable.idempotence") > 0,
+                "enable.idempotence",
+                "the model's producer ids and transactional ids never expire; Kafka forgets idle "
+                "ones after a day and a week");
+    sim_warn_if(review,
+                kafka_release(kafka_value(broker, "kafka.version")) < 201 &&
+                    kafka_value(node, "group.id") >= 0 &&
+                    run_ms / 60000 >= kafka_value(broker, "offsets.retention.minutes"),
+                "group.id",
+                "the model keeps an active group's offsets; before 2.1 they expire "
+                "offsets.retention.minutes after their commit (KIP-211)");
+    sim_warn_if(
+        review,
+        java_with_faults && kafka_value(node, "transactional.id") >= 0 &&
+            run_ms > kafka_value(node, "max.block.ms"),
+        "max.block.ms",
+        "Kafka's transactional calls throw after this time; the model's application repeats them");
+    sim_warn_if(review, java_with_faults && own >= 400 && run_ms > 300000,
+                "metadata.recovery.strategy",
+                "the model's clients never bootstrap again, as Kafka's do after 5 minutes without "
+                "metadata");
+    sim_warn_if(review,
+                java_with_faults && own == 11 && kafka_value(node, "input.topic") >= 0 &&
+                    !kafka_is_given(node, "request.timeout.ms"),
+                "request.timeout.ms",
+                "the model's processor waits 30 s for any answer; a consumer of 0.11 waits 305 s");
 }
 
 void kafka_review_clients(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {
     const struct sim_plan_node *node = sim_group_node(plan, group);
-    review_versions(plan, node, review);
+    const struct sim_plan_node *broker =
+        sim_group_node(plan, (uint32_t)kafka_value(node, "bootstrap.servers"));
+    review_versions(plan, node, broker, review);
+    review_timeouts(plan, node, broker, review);
     if (kafka_is_librdkafka(node)) {
         kafka_review_librdkafka(node, review);
     }
