@@ -63,7 +63,8 @@ struct scenario {
 };
 
 /* `sets` below are "PATH=VALUE" strings: each replaces (or adds) the value at a dotted path before
- * the scenario is checked, e.g. "nodes[0].config.pre_vote=true" or "duration=10s". */
+ * the scenario is checked, e.g. "nodes[0].config.pre_vote=true" or "duration=10s". The value of an
+ * ignored password is overwritten, so such a string must be writable. */
 
 /* May scenarios start the code that they name, such as plug-ins? Only when the command line says
  * --trust: a scenario may come from a stranger. */

@@ -539,6 +539,27 @@ Test(kafka_inputs, lets_set_replace_what_the_inputs_say_or_lack)
     EXPECT_EXIT(2, IMPORT COMPOSE " --set min.insync.replicas=x", "expected a whole number");
 }
 
+#define SECRETS                                                                                    \
+    " $D/s.json --set 'nodes[1].config.ssl.key.password=hunter2' --set "                           \
+    "'nodes[2].config={\"bootstrap.servers\": \"broker\", \"topic\": \"t\", "                      \
+    "\"ssl.truststore.password\": \"hunter2\"}' --set 'expect={\"acked\": 0}'"
+
+Test(kafka_inputs, keeps_no_password_of_a_scenario_or_of_set)
+{
+    shell("sed 's/\"kafka.version\"/\"ssl.keystore.password\": 7654321, \"sasl.jaas.config\" : \"a "
+          "\\\\\"hunter2\\\\\\\\\", &/' tests/kafka/pause_reorders_retries.json >$D/s.json");
+    EXPECT_EXIT(1, "sweep" SECRETS " --seeds 1..1 --out $D/w.db", "ssl.key.password=*******");
+    expect_no_secret();
+    EXPECT_EXIT(1, "run" SECRETS " --out $D/r.db", "sasl.jaas.config");
+    expect_no_secret();
+    EXPECT_EXIT(0, "replay $D/r.db", "identical");
+    EXPECT_EXIT(0, "export $D/r.db --format scenario --out $D/c.json", "");
+    cr_expect_eq(shell_exit("grep -q 'hunter2\\|7654321' $D/w.db $D/r.db $D/c.json"), 1);
+    EXPECT_EXIT(2, "run $D/s.json --set 'nodes[1].config.ssl.key.pasword.secret=hunter2'",
+                "pasword");
+    expect_no_secret();
+}
+
 Test(kafka_inputs, says_first_what_was_not_tested)
 {
     write_file("given", SERVICE);

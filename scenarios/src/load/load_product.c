@@ -89,6 +89,41 @@ static void other_key(struct load *l, const struct json_at *at, const char *key,
     }
 }
 
+/* Put stars over the key's values in a text with JSON, and ones over a number. */
+static void hide_in_json(const char *text, const char *key)
+{
+    for (char *at = strstr(text, key); at; at = strstr(at, key)) {
+        at += strlen(key);
+        if (*at == '"' && at[1 + strspn(at + 1, " \t\r\n")] == ':') {
+            at += 1 + strspn(at + 1, ": \t\r\n");
+            memset(at, '1', strspn(at, "0123456789"));
+            for (bool open = *at == '"', escaped = false; open && *++at && (escaped || *at != '"');
+                 *at = '*') {
+                escaped = !escaped && *at == '\\';
+            }
+        }
+    }
+}
+
+/* An ignored password is overwritten where it was given, so that no output can have it. */
+static void hide_secret(struct load *l, const struct json_at *at)
+{
+    cJSON *value = (cJSON *)(uintptr_t)at->json;
+    if (cJSON_IsString(value)) {
+        memset(value->valuestring, '*', strlen(value->valuestring));
+    }
+    cJSON_SetNumberHelper(value, 1);
+    hide_in_json(l->text, at->key);
+    for (size_t i = 0; i < l->set_count; i++) {
+        char *equals = strchr(l->sets[i], '=');
+        const char *key = strstr(l->sets[i], at->key);
+        if (key && equals && key < equals) {
+            memset(equals + 1, '*', strlen(equals + 1));
+        }
+        hide_in_json(l->sets[i], at->key);
+    }
+}
+
 /* ---- Settings ------------------------------------------------------------------------------ */
 
 /* The index of a setting in `other`, if that group shares the configuration of `group`; else
@@ -289,6 +324,9 @@ static void load_given(struct product *p)
             apply(p, &at, setting);
         } else if (at.json != file.json && sim_setting_named(kind, at.key) == SIM_NOBODY) {
             other_key(p->l, &at, at.key, kind->configuration->keys, kind, NULL);
+            if (properties_names_secret(at.key)) {
+                hide_secret(p->l, &at);
+            }
         }
     }
     if (p->dialect_key[0]) {

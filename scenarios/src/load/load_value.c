@@ -1,5 +1,6 @@
 /* Single values, and the errors about them. */
 #include "scenarios/src/load/load.h"
+#include "scenarios/src/text/properties.h"
 #include "sim/base/heap.h"
 #include "sim/base/text.h"
 
@@ -56,7 +57,9 @@ static void report(struct load *l, const struct json_at *at, bool at_key, const 
     const char *set = load_set_of(l, error->path, in_text);
     int used = 0;
     if (set) {
-        used = snprintf(error->message, sizeof error->message, "--set %.100s: ", set);
+        const size_t length = strcspn(set, properties_names_secret(set) ? "=" : "");
+        used = snprintf(error->message, sizeof error->message,
+                        "--set %.*s: ", length < 100 ? (int)length : 100, set);
     } else {
         error->line = place.line;
         error->column = place.column;

@@ -160,3 +160,15 @@ bool properties_may_print(const char *key)
     return islower((unsigned char)*key) && first <= 20 && key[first] == '.' && !key[length] &&
            length < 200;
 }
+
+bool properties_names_secret(const char *text)
+{
+    static const char *const words[] = {"password",   "secret",      "jaas",      "token",
+                                        "credential", "oauthbearer", "user.info", "store.key",
+                                        "master.key", "access.key",  "key.pem",   NULL};
+    const char *const *word = words;
+    while (*word && !strstr(text, *word)) {
+        word++;
+    }
+    return *word != NULL;
+}

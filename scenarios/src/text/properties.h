@@ -31,5 +31,7 @@ const char *properties_trimmed(const struct property *property);
 bool properties_lists(const char *const *keys, const char *key);
 /* Does a text look like a key? Anything else may be a piece of a password or a certificate. */
 bool properties_may_print(const char *key);
+/* Does a text have a word that the keys of passwords, tokens and private keys have? */
+bool properties_names_secret(const char *text);
 
 #endif
