@@ -91,10 +91,8 @@ static bool measure(const struct explain_request *request, const struct scenario
                                          .violated_ns = state->at_ns,
                                          .margin_ns = INEVITABLE_MARGIN_NS,
                                          .branches = (uint32_t)request->branches};
-    if (!inevitable_measure(found, runner, asked)) {
-        return errors_add("out of memory for the reseeded runs");
-    }
-    return true;
+    return inevitable_measure(found, runner, asked) ||
+           errors_add("out of memory for the reseeded runs");
 }
 
 /* The names of checks that were violated besides `explained`: "a, b"; "" if there are none. */

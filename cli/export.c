@@ -32,11 +32,8 @@ static bool read_time(const char *option, const char *text, uint64_t *time_ns)
 {
     char problem[UNITS_PROBLEM_MAX];
     const char *wrong = text ? units_parse(text, UNITS_DURATION, time_ns, problem) : NULL;
-    if (wrong) {
-        errors_add("--%s: expected %s, got '%s': %s", option, units_example(UNITS_DURATION), text,
-                   wrong);
-    }
-    return !wrong;
+    return !wrong || errors_add("--%s: expected %s, got '%s': %s", option,
+                                units_example(UNITS_DURATION), text, wrong);
 }
 
 /* "5", or "a/5" of the group a. */

@@ -80,10 +80,7 @@ bool recorder_close(struct recorder *recorder, bool complete)
         output_leave(&recorder->output);
         return true;
     }
-    if (!output_finish(&recorder->output)) {
-        return errors_add("%s", recorder->output.error);
-    }
-    return true;
+    return output_finish(&recorder->output) || errors_add("%s", recorder->output.error);
 }
 
 void recorder_discard(struct recorder *recorder)

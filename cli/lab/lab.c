@@ -43,10 +43,7 @@ bool lab_parse_axis(const char *text, struct scenario_axis *axis)
         good = axis->values[axis->value_count++] != NULL;
         at += length + (at[length] == ',');
     }
-    if (!good) {
-        errors_no_memory();
-    }
-    return good;
+    return good || errors_no_memory();
 }
 
 const char *lab_value(const struct lab *lab, uint32_t cell, uint32_t axis)
@@ -162,7 +159,6 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
 
 static void progress(void *context, uint64_t done, uint64_t findings)
 {
-    (void)done, (void)findings;
     struct lab *lab = ((const struct cell_run *)context)->lab;
     if (lab->progress) {
         lab->progress(lab);
@@ -332,10 +328,7 @@ static bool make_cells(struct lab *lab)
     for (uint32_t cell = 0; good && cell < lab->cell_count; cell++) {
         good = cell_sets(lab, cell);
     }
-    if (!good) {
-        errors_no_memory();
-    }
-    return good;
+    return good || errors_no_memory();
 }
 
 static void print_warnings(const struct lab *lab, uint32_t cell, const char *warnings)

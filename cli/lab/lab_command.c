@@ -131,10 +131,7 @@ static bool has_effect(const struct scenario_axis *axes, uint32_t axis)
     for (uint32_t i = 0; i < axis; i++) {
         problem = strcmp(axes[i].path, path) == 0 ? "is varied twice" : problem;
     }
-    if (problem) {
-        errors_add("%s %s", path, problem);
-    }
-    return !problem;
+    return !problem || errors_add("%s %s", path, problem);
 }
 
 /* The axes of --vary, and those of the scenario that --vary does not replace. */

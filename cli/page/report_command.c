@@ -37,10 +37,7 @@ static bool judge(struct report *report, struct scenario *scenario, uint64_t see
 {
     const bool done =
         page_session_open(&report->session, scenario, seed) && page_session_judge(&report->session);
-    if (!done) {
-        errors_in(scenario->file, 0, "%s", report->session.runner.problem);
-    }
-    return done;
+    return done || errors_in(scenario->file, 0, "%s", report->session.runner.problem);
 }
 
 /* The page compares the hash with its own, in case it was built from other sources. */

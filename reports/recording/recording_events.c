@@ -30,7 +30,6 @@ static const struct recording *recording_of(sqlite3_vtab_cursor *cursor)
 static int pending_connect(sqlite3 *db, void *context, int argument_count,
                            const char *const *arguments, sqlite3_vtab **table, char **error)
 {
-    (void)argument_count, (void)arguments, (void)error;
     struct pending_table *t = calloc(1, sizeof *t);
     if (!t) {
         return SQLITE_NOMEM;
@@ -68,7 +67,6 @@ static int pending_close(sqlite3_vtab_cursor *cursor)
 static int pending_rewind(sqlite3_vtab_cursor *cursor, int index, const char *index_text,
                           int argument_count, sqlite3_value **arguments)
 {
-    (void)index, (void)index_text, (void)argument_count, (void)arguments;
     ((struct pending_cursor *)cursor)->row = 0;
     return SQLITE_OK;
 }

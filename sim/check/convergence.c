@@ -67,7 +67,6 @@ static void group_begin(struct sim_convergence *g, struct sim_checks *checks)
 {
     const uint32_t number = checks->number;
     *g = (struct sim_convergence){.checks = checks,
-                                  .plan = &checks->world->plan->groups[number],
                                   .number = number,
                                   .first = SIM_NOBODY,
                                   .settled = checks->world->phase == 2};

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "reports/base/errors.h"
+#include "sim/base/text.h"
 
 #define ZOOKEEPERS_MAX 99
 
@@ -215,8 +216,7 @@ static const char *roles_of(struct survey *s, const struct pool *pool)
     char text[64] = "";
     cJSON_ArrayForEach(role, roles)
     {
-        const size_t used = strlen(text);
-        (void)snprintf(text + used, sizeof text - used, "%s,", yaml_tree_text(role, ""));
+        SIM_APPEND(text, "%s,", yaml_tree_text(role, ""));
     }
     return survey_print(s, "%s", text);
 }

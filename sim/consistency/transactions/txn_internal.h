@@ -49,7 +49,6 @@ struct txn_search {
     uint32_t reader_slots; /* reader_starts has one more. */
 
     struct txn_graph graph; /* Of all transactions. */
-    uint32_t *cursors;      /* While it is built: where the next edge of each goes. */
 
     struct sim_txn_witness local; /* The first and worst anomaly that is no cycle. */
     struct sim_txn_witness cycle; /* A smallest forbidden cycle. */
