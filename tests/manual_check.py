@@ -5,8 +5,8 @@ A ```console block holds commands after "$ ", each followed by its output, if th
 0, unless it ends in "# exit code N". The commands of a page share a scratch folder, into which a
 block after "Save this as `NAME`:" is written.
 
-    ```console long          runs only with --long
-    ```console needs=THING   is skipped without THING; see OPTIONAL and NEVER
+    ```console long          runs only with --long, and without the other blocks
+    ```console needs=THING   is skipped without THING; see OPTIONAL
 
 Prints TAP.
 """
@@ -33,8 +33,8 @@ OPTIONAL = {
     "tshark": shutil.which("tshark") is not None,
     **{product: (CACHE / "servers" / product / "default").exists() for product in ("etcd", "nats")},
     "old_etcd": all((CACHE / "servers/etcd" / version).exists() for version in ("3.4.16", "3.4.23")),
+    **dict.fromkeys(("root", "slurm", "terminal"), False),  # No test may use these.
 }
-NEVER = {"root", "slurm", "terminal"}
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 
@@ -155,10 +155,10 @@ def check_commands(page, options):
             line = before.count("\n") + 1
             title = f"{os.path.relpath(page, ROOT)}:{line}"
             needs = {mark.removeprefix("needs=") for mark in marks if mark != "long"}
-            if needs & NEVER or ("long" in marks and not options.long):
+            if ("long" in marks) != options.long:
                 continue
             if not all(OPTIONAL[thing] for thing in needs):
-                yield f"{title} # SKIP needs {', '.join(needs)}", None
+                yield f"{title} # SKIP needs {', '.join(sorted(needs))}", None
                 continue
             commands = commands_of(block[2])
             yield title, [line for c in commands for line in run(c, folder, env, options.update)]
@@ -225,11 +225,12 @@ def check_itself(options):
 
 
 def results(options):
-    yield "this test accepts and rejects its own examples", list(check_itself(options))
     found = (page for folder in FOLDERS for page in sorted((ROOT / folder).rglob("*.md")))
     ours = [page for page in found if not {"node_modules", "test-results"} & set(page.parts)]
     pages = options.pages or [ROOT / "README.md", *ours]
-    yield "links and paths", [f"{page}: {problem}" for page in pages for problem in check_references(page)]
+    if not options.long:
+        yield "this test accepts and rejects its own examples", list(check_itself(options))
+        yield "links and paths", [f"{page}: {each}" for page in pages for each in check_references(page)]
     for page in pages:
         yield from check_commands(page, options)
 
@@ -240,7 +241,7 @@ def main():
         "program", type=lambda name: Path(name).resolve(), help="fallacy, in its build folder"
     )
     parser.add_argument("pages", nargs="*", type=Path, help="the default is all")
-    parser.add_argument("--long", action="store_true", help="also run the blocks marked as long")
+    parser.add_argument("--long", action="store_true", help="run only the blocks marked as long")
     parser.add_argument("--update", action="store_true", help="rewrite wrong quotes; review the diff")
     count = failures = 0
     for count, (name, problems) in enumerate(results(parser.parse_args()), 1):

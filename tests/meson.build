@@ -75,6 +75,8 @@ tests_env = environment({'MALLOC_PERTURB_': '0'})
 if not get_option('core_only')
   custom_target('test_data', input: 'data/histories.tar.gz', output: 'reg_golden', build_by_default: true,
     command: [find_program('tar'), '--touch', '-xf', '@INPUT@', '-C', '@OUTDIR@'])
+  custom_target('large_test_data', input: 'data/large_histories.tar.xz', output: 'scaling', build_by_default: true,
+    command: [find_program('tar'), '--touch', '-xf', '@INPUT@', '-C', '@OUTDIR@'])
   releases = ['0.1.0', '0.5.0', '0.8.0']
   foreach release : releases
     custom_target('released-' + release, input: 'data/released/' + release + '.tar.xz',
@@ -182,10 +184,16 @@ if supervises and criterion_dep.found()
     sources: files('supervisor/rig.c'), link_with: supervisor_lib,
     compile_args: '-DPROBE="@0@"'.format(probe.full_path()))]}
 endif
-# Only ./check --all runs these: comparisons over very many cases, and the whole catalogue with snapshots.
-suites = {'election_figures': 'long', 'txn_brute': 'long', 'snapshots': 'snapshots', 'long_runs': 'long'}
-# The sanitizers skip these, because other tests run the same code under them.
-suites += {'catalogue': ['short', 'plain'], 'implications': ['short', 'plain']}
+# The suites short, medium, long and release are the tiers of ./check. The sanitizers run the first two, but
+# not those marked plain, because other tests run the same code under them.
+suites = {'implications': ['medium', 'plain']}
+foreach name : ['election_figures', 'long_runs', 'snapshots', 'txn_brute']
+  suites += {name: 'long'}
+endforeach
+foreach name : ['bugs', 'check_consistency', 'cli_stop', 'hunt', 'loader_alloc', 'maelstrom', 'plugin', 'process',
+                'recording_damage', 'shrink', 'shrink_command', 'supervisor', 'world']
+  suites += {name: 'medium'}
+endforeach
 # There are many programs to link, and gold takes a third of the time.
 tests_link_args = meson.get_compiler('c').get_linker_id() == 'ld.bfd' and get_option('b_sanitize') == 'none' \
   ? meson.get_compiler('c').get_supported_link_arguments('-fuse-ld=gold') : []
@@ -200,7 +208,7 @@ if criterion_dep.found()
       workdir: meson.project_source_root(), env: tests_env)
     if name == 'process' # The same where the supervisor is unavailable.
       test('process_preload', find_program('env'), protocol: 'tap',
-        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: 'short',
+        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: 'medium',
         workdir: meson.project_source_root(), env: tests_env)
     endif
   endforeach
@@ -211,7 +219,7 @@ if not get_option('core_only')
   test('reference', files('tools/reference'), args: '--check', protocol: 'tap', suite: 'short', env: tests_env)
   manual = [files('manual_check.py'), fallacy_exe]
   test('manual', find_program('python3'), args: manual, protocol: 'tap', timeout: 240,
-    suite: ['short', 'plain'], env: tests_env)
+    suite: ['medium', 'plain'], env: tests_env)
   test('manual_long', find_program('python3'), args: manual + ['--long'], protocol: 'tap', timeout: 600,
     suite: 'long', priority: 1, env: tests_env)
   test('untidy', find_program('python3'), args: files('untidy_check.py'), protocol: 'tap', suite: 'short',
@@ -220,24 +228,29 @@ if not get_option('core_only')
     protocol: 'tap', suite: ['long', 'plain'], timeout: 600, priority: 1, env: tests_env)
   servers = [files('servers/servers_check.py'), fallacy_exe]
   test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 300,
-    suite: ['short', 'plain'], priority: 1, env: tests_env)
-  test('servers_long', find_program('python3'), args: servers + ['--long'], protocol: 'tap', timeout: 1200,
-    suite: 'long', priority: 2, env: tests_env)
+    suite: ['medium', 'plain'], priority: 1, env: tests_env)
+  # These need no release that Go must build. tests/servers/fetch names the same three bugs.
+  sample = ['bug_etcd_14370', 'bug_redis_11004', 'bug_zookeeper_2332', 'every_bug', 'etcd_swarm', 'redis_loses',
+            'zookeeper_elects', 'kafka_elects', 'nats_is']
+  test('servers_long', find_program('python3'), args: servers + ['--long'] + sample, protocol: 'tap',
+    timeout: 900, suite: 'long', priority: 2, env: tests_env)
+  test('servers_release', find_program('python3'), args: servers + ['--long'], protocol: 'tap', timeout: 1800,
+    suite: 'release', priority: 2, env: tests_env)
   test('debugger', find_program('python3'), args: [files('debugger_check.py'), fallacy_exe],
     protocol: 'tap', suite: ['long', 'plain'], timeout: 120, workdir: meson.project_source_root())
   test('setup', find_program('python3'), args: files('setup_check.py'), protocol: 'tap', suite: 'short')
   test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
   test('measures_check', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
   test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 240, suite: ['short', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
   test('kafka_simulated', find_program('python3'), args: [files('kafka/simulated_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 300, suite: ['short', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 300, suite: ['medium', 'plain'], env: tests_env)
   verify = [files('kafka/verify_check.py'), fallacy_exe]
   test('kafka_verify_command', find_program('python3'), args: verify, protocol: 'tap', suite: 'short',
     env: tests_env)
   test('kafka_verify_long', find_program('python3'), args: verify + ['--long'], protocol: 'tap', timeout: 900,
-    suite: ['long', 'plain'], priority: 2, env: tests_env)
+    suite: 'release', priority: 2, env: tests_env)
   test('golden_text', find_program('python3'), args: [files('golden_text.py'), fallacy_exe],
     protocol: 'tap', suite: ['short', 'plain'], env: tests_env)
 endif

@@ -6,7 +6,7 @@ export default defineConfig(({ mode }) => ({
   plugins: [singleFile('src/index.html', `${mode}.html`)],
   build: {
     target: 'es2022',
-    minify: 'terser',
+    minify: process.env.PAGE_QUICK ? 'esbuild' : 'terser',
     terserOptions: { compress: { passes: 3 } },
     emptyOutDir: false,
     reportCompressedSize: false,

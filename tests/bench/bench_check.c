@@ -2,8 +2,8 @@
  * histories for which the times of other checkers are known, and on a million operations of each
  * kind of object.
  *
- * Most golden histories are no part of the source tree: FALLACY_HISTORIES names their
- * folder. Their tables contain the cpu time of Porcupine
+ * FALLACY_HISTORIES names the folder of the golden histories, such as build-gcc/tests.
+ * Their tables contain the cpu time of Porcupine
  * (Go 1.19) for each file, without reading, measured on another day. The ratio compares the two;
  * differences of 10 % are noise. Every verdict is compared too.
  *

@@ -641,7 +641,6 @@ Test(formats, agree_with_porcupine_on_random_registers)
 
 Test(formats, agree_with_porcupine_on_its_own_tests_and_on_large_histories)
 {
-    skip_without_other_histories();
     agree_on_all(".", "verdicts_jepsen_etcd_kv.csv", "jepsen_etcd", "kv", 100);
     agree_on_all("scaling", "porcupine.csv", "scaling", NULL, 8);
 }

@@ -403,6 +403,5 @@ Test(jepsen_txn, decides_1000_transactions_the_same_way_each_time, .timeout = 60
 
 Test(jepsen_txn, decides_10000_transactions_the_same_way_each_time, .timeout = 60)
 {
-    skip_without_other_histories();
     decide_twice("la_10000.edn", "la_10000_stale.edn");
 }

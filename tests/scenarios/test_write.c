@@ -37,8 +37,7 @@ static void expect_same_file(const char *file)
     expect_same(file, s);
 }
 
-/* Every scenario of the catalogue can be written. */
-Test(write, is_the_inverse_of_loading_for_the_catalogue, .timeout = 60)
+static size_t expect_same_catalogue(bool of_libraft)
 {
     FILE *golden = fopen("tests/golden/hashes.txt", "r");
     cr_assert(golden, "tests run in the project's folder");
@@ -50,14 +49,30 @@ Test(write, is_the_inverse_of_loading_for_the_catalogue, .timeout = 60)
             continue; /* The golden hash of the selftest. */
         }
         *end = '\0';
-        if (strstr(line, "libraft/") && !node_registry_find("libraft")) {
+        if ((strstr(line, "libraft/") != NULL) != of_libraft) {
             continue;
         }
         expect_same_file(line);
         count++;
     }
-    fclose(golden);
+    (void)fclose(golden);
+    return count;
+}
+
+/* Every scenario of the catalogue can be written. */
+Test(write, is_the_inverse_of_loading_for_the_catalogue, .timeout = 60)
+{
+    const size_t count = expect_same_catalogue(false);
     cr_expect_gt(count, 10);
+}
+
+Test(write, is_the_inverse_of_loading_for_libraft, .timeout = 60)
+{
+    if (!node_registry_find("libraft")) {
+        cr_skip_test("built without libraft");
+    }
+    const size_t count = expect_same_catalogue(true);
+    cr_expect_gt(count, 0);
 }
 
 /* So is a scenario with every key there is. */

@@ -1,6 +1,5 @@
-/* Histories that other tools have judged. Our own are in tests/data/histories.tar.gz, which the
- * build unpacks into FALLACY_TEST_DATA. Other people's, and the largest, are in the folder that
- * FALLACY_HISTORIES names, if it is set. */
+/* Histories that other tools have judged. The build unpacks the two archives in tests/data/ into
+ * FALLACY_TEST_DATA. FALLACY_HISTORIES may name a second folder. */
 #ifndef TESTS_GOLDEN_FILES_H
 #define TESTS_GOLDEN_FILES_H
 

@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
 import type { Plugin } from 'vite';
 import { decodeBase128, encodeBase128 } from '../src/base/base128';
 import { fontFaces } from './fonts';
@@ -20,6 +21,8 @@ const LOADER = `(async () => {
 
 /** Zopfli saves 4 % over zlib, but reads only files. */
 function gzip(text: string): Buffer {
+  if (process.env.PAGE_QUICK) return gzipSync(text);
+
   const file = 'node_modules/.script.js';
   writeFileSync(file, text);
   return execFileSync('zopfli', ['--i15', '-c', file]);

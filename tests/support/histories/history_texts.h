@@ -100,11 +100,4 @@ static inline char *golden_file_or_fail(const char *folder, const char *name, si
     return bytes;
 }
 
-static inline void skip_without_other_histories(void)
-{
-    if (!getenv("FALLACY_HISTORIES")) {
-        cr_skip_test("FALLACY_HISTORIES is not set");
-    }
-}
-
 #endif
