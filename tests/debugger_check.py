@@ -7,6 +7,8 @@ import shutil
 import subprocess
 import sys
 
+import tap
+
 RUN = [sys.argv[1], "run", "nodes/process/example/gossip.json", "--trust", "--json"]
 COMMANDS = ["break write", "continue", "continue", "stepi 40", "backtrace", "delete", "continue"]
 
@@ -37,10 +39,7 @@ def main():
         "the run stays the same": result["hash"] == plain["hash"],
         "a node without a program is named": "x runs no supervised program" in unknown.stderr,
     }
-    print(f"1..{len(results)}")
-    for number, (name, ok) in enumerate(results.items(), 1):
-        print(f"{'ok' if ok else 'not ok'} {number} - {name}")
-    print(said, file=sys.stderr)
+    tap.report((name, [] if ok else [said or "gdb said nothing"]) for name, ok in results.items())
 
 
 main()

@@ -1,9 +1,10 @@
 """Checks the layout of the source, as docs/internals.md describes it. Prints TAP."""
 
 import re
-import sys
 from collections import Counter
 from pathlib import Path
+
+import tap
 
 ORDER = ["sim", "nodes", "scenarios", "reports", "cli"]
 MODULES_MAX = 23  # A folder with two dozen C files needs subfolders.
@@ -49,15 +50,11 @@ RULES = [
 ]
 
 
-def main():
+def results():
     edges = list(includes(Path(__file__).parent.parent))
-    print(f"1..{len(RULES)}")
-    for number, (name, rule, bad) in enumerate(RULES, 1):
+    for name, rule, bad in RULES:
         assert rule([(Path(a), Path(b)) for a, b in bad]), name
-        faults = rule(edges) if edges else ["no source was found"]
-        print(f"{'not ok' if faults else 'ok'} {number} - {name}")
-        for fault in faults:
-            print(f"# {fault}", file=sys.stderr)
+        yield name, rule(edges) if edges else ["no source was found"]
 
 
-main()
+tap.report(results())

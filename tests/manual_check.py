@@ -17,10 +17,11 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
+
+import tap
 
 ROOT = Path(__file__).resolve().parent.parent
 FOLDERS = ["sim", "nodes", "scenarios", "reports", "cli", "tests", "docs"]
@@ -139,7 +140,7 @@ def prepare(folder, program, text):
 
 
 def check_commands(page, options):
-    """Yield a name and the problems of each block that is due; None if it is skipped."""
+    """Yield a name and the problems of each block that is due."""
     text = page.read_text()
     updated = text
     with tempfile.TemporaryDirectory() as name:
@@ -158,7 +159,7 @@ def check_commands(page, options):
             if ("long" in marks) != options.long:
                 continue
             if not all(OPTIONAL[thing] for thing in needs):
-                yield f"{title} # SKIP needs {', '.join(sorted(needs))}", None
+                yield f"{title} # SKIP needs {', '.join(sorted(needs))}", []
                 continue
             commands = commands_of(block[2])
             yield title, [line for c in commands for line in run(c, folder, env, options.update)]
@@ -243,15 +244,7 @@ def main():
     parser.add_argument("pages", nargs="*", type=Path, help="the default is all")
     parser.add_argument("--long", action="store_true", help="run only the blocks marked as long")
     parser.add_argument("--update", action="store_true", help="rewrite wrong quotes; review the diff")
-    count = failures = 0
-    for count, (name, problems) in enumerate(results(parser.parse_args()), 1):
-        print(f"{'not ok' if problems else 'ok'} {count} - {name}")
-        for problem in problems or []:
-            print("\n".join(f"# {line}" for line in problem.split("\n")))
-        sys.stdout.flush()
-        failures += bool(problems)
-    print(f"1..{count}")
-    return failures > 0
+    tap.report(results(parser.parse_args()))
 
 
-sys.exit(main())
+main()

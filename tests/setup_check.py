@@ -5,6 +5,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import tap
+
 SETUP = Path(__file__).resolve().parent / "tools" / "setup"
 PROGRAMS = ["gcc", "meson", "ninja", "pkg-config", "sqlite3", "xz", "clang-format", "tshark"]
 # The groups, the missing program, the exit code, and the end of each line on stderr.
@@ -31,12 +33,11 @@ def run(groups, missing):
         )
 
 
-print(f"1..{len(CASES)}")
-for number, (groups, missing, code, ends) in enumerate(CASES, 1):
+def check(groups, missing, code, ends):
     result = run(groups, missing)
     lines = result.stderr.splitlines()
-    ok = result.returncode == code and len(lines) == len(ends)
-    ok = ok and all(map(str.endswith, lines, ends))
-    print(f"{'ok' if ok else 'not ok'} {number} - {groups} without {missing or 'apt'}")
-    if not ok:
-        print(f"# exit code {result.returncode}: {lines}")
+    ok = result.returncode == code and len(lines) == len(ends) and all(map(str.endswith, lines, ends))
+    return f"{groups} without {missing or 'apt'}", [] if ok else [f"exit code {result.returncode}: {lines}"]
+
+
+tap.report(check(*case) for case in CASES)

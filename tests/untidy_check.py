@@ -7,10 +7,10 @@ import json
 import os
 import sqlite3
 import subprocess
-import tempfile
-import traceback
 from contextlib import closing
 from pathlib import Path
+
+import tap
 
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = os.path.abspath(os.environ["FALLACY"])
@@ -286,18 +286,4 @@ def test_a_recording_without_its_input_files():
     assert run.returncode == 1 and "an input file such as p has changed" in run.stdout, run
 
 
-def main():
-    tests = [(name, test) for name, test in globals().items() if name.startswith("test_")]
-    print(f"1..{len(tests)}")
-    for number, (name, test) in enumerate(tests, 1):
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                test()
-                print(f"ok {number} - {name}")
-            except Exception:
-                print(f"not ok {number} - {name}")
-                print("".join(f"# {line}\n" for line in traceback.format_exc().splitlines()), end="")
-
-
-main()
+tap.run(globals())

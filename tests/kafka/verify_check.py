@@ -8,15 +8,13 @@ import os
 import subprocess
 import sys
 import tempfile
-import traceback
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import tap  # noqa: E402
 
 PROGRAM = Path(sys.argv[1]).resolve()
 SCENARIO = Path(__file__).with_name("leader_cut_loses.json").resolve()
-
-
-class Skip(Exception):
-    pass
 
 
 def verify(*words, **environment):
@@ -76,26 +74,11 @@ def test_a_broker_setting_needs_no_path():
 def long_kafka_confirms_a_loss():
     done = verify(SCENARIO, "--trust", "--json")
     if any(part in done.stderr for part in ("not in the cache", "not installed", "cannot run here")):
-        raise Skip(done.stderr.strip().splitlines()[0])
+        raise tap.Skip(done.stderr.strip().splitlines()[0])
     assert done.returncode == 0, done.stdout + done.stderr
     result = json.loads(done.stdout)
     kafka = {figure["name"]: figure["kafka"]["median"] for figure in result["figures"]}
     assert result["agrees"] and kafka["producer.acked_lost"] > 50 and kafka["consumer.processed"] > 50, kafka
 
 
-def main():
-    prefix = "long_" if "--long" in sys.argv else "test_"
-    tests = [(name, test) for name, test in globals().items() if name.startswith(prefix)]
-    print(f"1..{len(tests)}")
-    for number, (name, test) in enumerate(tests, 1):
-        try:
-            test()
-            print(f"ok {number} - {name}", flush=True)
-        except Skip as why:
-            print(f"ok {number} - {name} # SKIP {why}", flush=True)
-        except Exception:
-            print(f"not ok {number} - {name}", flush=True)
-            traceback.print_exc()
-
-
-main()
+tap.run(globals(), "long_" if "--long" in sys.argv else "test_")
