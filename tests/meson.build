@@ -190,8 +190,10 @@ suites = {'implications': ['medium', 'plain']}
 foreach name : ['election_figures', 'long_runs', 'snapshots', 'txn_brute']
   suites += {name: 'long'}
 endforeach
-foreach name : ['bugs', 'check_consistency', 'cli_stop', 'hunt', 'loader_alloc', 'maelstrom', 'plugin', 'process',
-                'recording_damage', 'shrink', 'shrink_command', 'supervisor', 'world']
+foreach name : ['bugs', 'causal', 'check_consistency', 'cli_files', 'cli_stop', 'course', 'hunt', 'kafka_bugs',
+                'kafka_questions', 'ladder', 'libraft', 'loader_alloc', 'maelstrom', 'plugin', 'process',
+                'recording_damage', 'released_plans', 'sequential', 'shrink', 'shrink_command', 'stream_linux',
+                'supervisor', 'world', 'world_trace', 'write']
   suites += {name: 'medium'}
 endforeach
 # There are many programs to link, and gold takes a third of the time.
