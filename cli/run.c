@@ -12,6 +12,7 @@
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
 #include "reports/story/story.h"
+#include "scenarios/src/run/evidence.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/runner.h"
@@ -80,11 +81,14 @@ static void stop_for_debugger(const void *node)
 struct run_result {
     const struct sim_world *world;
     uint64_t wall_ns;
-    bool met;
-    bool differs;  /* From an earlier run with the same seed. */
-    bool stopped;  /* Stopped early. */
-    bool partial;  /* Stopped, or at a limit without a violation: an older recording is kept. */
-    bool recorded; /* Completely. */
+    bool verdicts_met;
+    struct gaps gaps;
+    bool conclusive; /* It has no gaps but those that the scenario accepts. */
+    bool met;        /* Both. */
+    bool differs;    /* From an earlier run with the same seed. */
+    bool stopped;    /* Stopped early. */
+    bool partial;    /* Stopped, or at a limit without a violation: an older recording is kept. */
+    bool recorded;   /* Completely. */
 };
 
 /* The detail of an unknown verdict names the limit, but a run may have no such verdict. */
@@ -148,6 +152,7 @@ static void print_result(const struct run_request *request, const struct scenari
            sim_world_seed(world));
     scenario_print_notes(scenario, stdout);
     printf("\n");
+    gaps_print(&result->gaps, stdout);
     if (scenario->answer && !result->stopped) {
         story_answer(scenario->answer, world, stdout);
     }
@@ -155,9 +160,8 @@ static void print_result(const struct run_request *request, const struct scenari
     if (result->stopped) {
         printf("Stopped by %s before the end.\n", interrupt_name());
     } else {
-        printf("%s%s\n",
-               result->met ? COLOUR_BOLD "Every expectation was met."
-                           : COLOUR_RED "An expectation was NOT met.",
+        printf("%s%s.%s\n", result->met ? COLOUR_BOLD : COLOUR_RED,
+               evidence_conclusion(result->verdicts_met, result->conclusive, &result->gaps),
                COLOUR_OFF);
     }
     print_limit(world);
@@ -170,7 +174,7 @@ static void print_result(const struct run_request *request, const struct scenari
     } else if (request->twice && !result->stopped) {
         printf("Deterministic: two runs had the same events.\n");
     }
-    story_print(story, world, request->verbose, stdout);
+    story_print(story, world, request->verbose, result->gaps.count == 0, stdout);
     if (scenario->why) {
         printf("\nAbout this scenario: %s\n", scenario->why);
     }
@@ -248,7 +252,9 @@ static int run_recorded(const struct run_request *request, const struct scenario
         sim_world_cut_short(world);
     }
     result.partial = result.stopped || end == RUNNER_IMPOSSIBLE;
-    result.met = end != RUNNER_IMPOSSIBLE && outcome_met(world);
+    result.verdicts_met = end != RUNNER_IMPOSSIBLE && outcome_met(world);
+    result.conclusive = evidence_gaps_of_run(scenario, world, &result.gaps);
+    result.met = result.verdicts_met && result.conclusive;
     result.differs = request->twice && !result.stopped && sim_world_hash(world) != expected_hash;
     record_result(&recorder, &result);
     const bool closed = recorder_close(&recorder, !result.partial);
@@ -261,6 +267,7 @@ static int run_recorded(const struct run_request *request, const struct scenario
     } else {
         cJSON *object = result_json_run(scenario, world, wall_ns, result.met);
         (void)cJSON_AddBoolToObject(object, "stopped", result.stopped);
+        gaps_json(&result.gaps, object);
         if (end == RUNNER_IMPOSSIBLE) {
             add_errors(object);
         }

@@ -16,40 +16,23 @@
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
 
-/* A plan does not know its plug-ins, so they are taken from the original. */
-static bool save_with_plugins(struct shrink *s, const char *text, const cJSON *plugins)
+bool shrink_save(struct shrink *s, const char *text)
 {
+    if (!s->done && output_is_stream(s->out)) {
+        return true;
+    }
     cJSON *tree = cJSON_Parse(text);
-    tree_set(tree, "plugins", cJSON_Duplicate(plugins, true));
+    const cJSON *plugins = tree_get(s->original->tree, "plugins"); /* A plan does not know them. */
+    if (plugins) {
+        tree_set(tree, "plugins", cJSON_Duplicate(plugins, true));
+    }
+    tree_restore_paths(tree, s->original->tree, s->original->file);
     s->out_failed = !tree_save(tree, s->original->file, s->out);
     cJSON_Delete(tree);
     if (s->out_failed) {
         (void)snprintf(s->problem, sizeof s->problem, "the shrunk scenario was not saved");
     }
     return !s->out_failed;
-}
-
-bool shrink_save(struct shrink *s, const char *text)
-{
-    struct output output;
-    const cJSON *plugins = tree_get(s->original->tree, "plugins");
-    if (!s->done && output_is_stream(s->out)) {
-        return true;
-    }
-    if (plugins) {
-        return save_with_plugins(s, text, plugins);
-    }
-    bool good = output_open(&output, s->out, OUTPUT_TEXT);
-    if (good) {
-        (void)fputs(text, output.stream); /* An error stays with the stream. */
-        good = output_finish(&output);
-    }
-    if (!good) {
-        s->out_failed = true;
-        (void)snprintf(s->problem, sizeof s->problem, "%.*s", (int)sizeof s->problem - 1,
-                       output.error);
-    }
-    return good;
 }
 
 #define BUDGET_STEPS UINT64_C(150000000) /* Less than a minute on a machine of 2026. */
@@ -236,9 +219,7 @@ static bool has_servers(const struct sim_plan *plan)
 static int write_test(const struct shrink_request *request, const struct shrink *s)
 {
     struct lasting lasting = {.origin = s->original->file,
-                              .check = s->target.check.text,
-                              .detail = s->failure.detail,
-                              .crash = s->target.crash[0] ? s->target.crash : NULL,
+                              .failure = &s->target,
                               .budget = request->budget_given ? request->budget : LASTING_BUDGET};
     cJSON *starts = cJSON_CreateArray();
     if (!cJSON_AddItemToArray(starts, cJSON_Duplicate(s->original->tree, true))) {
@@ -257,7 +238,7 @@ static int write_test(const struct shrink_request *request, const struct shrink 
     if (request->json) {
         cJSON *object = cJSON_CreateObject();
         (void)cJSON_AddStringToObject(object, "scenario", s->original->file);
-        (void)cJSON_AddStringToObject(object, "check", lasting.check);
+        (void)cJSON_AddStringToObject(object, "check", s->target.check.text);
         (void)cJSON_AddStringToObject(object, "out", request->out);
         result_json_u64(object, "test_seeds", lasting.seeds);
         (void)cJSON_AddBoolToObject(object, "reliable", lasting.reliable);
@@ -267,7 +248,8 @@ static int write_test(const struct shrink_request *request, const struct shrink 
     const char *const words[] = {"test", request->out, NULL};
     printf("%s failed in %" PRIu64 " of %" PRIu64 " new seeds. The test runs %" PRIu64
            " seed%s%s.\nRun it: %s\n",
-           lasting.check, lasting.hits, lasting.runs, lasting.seeds, SIM_PLURAL(lasting.seeds),
+           s->target.check.text, lasting.hits, lasting.runs, lasting.seeds,
+           SIM_PLURAL(lasting.seeds),
            lasting.reliable ? "" : ", and may miss the bug after other changes",
            shell_line(words, NULL, 0));
     return EXIT_MET;

@@ -37,6 +37,7 @@ scenarios_portable = files(
   'src/load/load_systems.c',
   'src/load/load_topology.c',
   'src/load/load_value.c',
+  'src/run/evidence.c',
   'src/run/gaps.c',
   'src/run/inevitable.c',
   'src/run/outcome.c',

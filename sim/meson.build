@@ -44,6 +44,7 @@ sim_sources = files(
   'client/history.c',
   'client/history_discard.c',
   'client/load.c',
+  'client/registers.c',
   'client/request.c',
   'client/row.c',
   'client/token.c',

@@ -420,6 +420,12 @@ struct sim_check_kind {
     void (*observed)(void *state, struct sim_checker *checker, uint32_t node,
                      const void *observation);
     uint32_t promises; /* About the kind's `logs`: a set of enum sim_promise. */
+    /* Some settings or faults violate it by design, as acks=1 loses records. */
+    bool is_trade_off;
+    /* Its violation quotes a program, so another text is another failure. */
+    bool quotes;
+    /* It reads all registers at the end, so clients must leave some of their writes in place. */
+    bool retires_keys;
 };
 
 /* ---- The kind ----------------------------------------------------------------------- */

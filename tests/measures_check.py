@@ -451,14 +451,14 @@ def test_no_loss_is_measured_without_an_acknowledged_write():
 def test_the_write_of_the_final_checks_measures_no_availability():
     for kind in ("dynamo", "primary_backup"):
         m = measures(store(kind, 8, [{"operations": {"read": 1}}], [{"at": "3s", "crash": "n"}]))
-        assert m["acked"] > 0 and m["read_availability_ppm"] < 700000, kind
+        assert not m["acked"] and m["read_availability_ppm"] < 700000, kind
         assert [m["write_availability_ppm"], m["write_outage_max_ns"]] == [None] * 2, kind
     late = store("dynamo", 8, [{"start": "7.999s", "think": "10ms"}])
-    assert headline(late).startswith("Only the final checks")
+    assert measures(late)["operations"] == 0
 
 
 def test_the_first_sentence_tells_of_clients_that_got_nothing():
-    assert headline(store("raft", 1, [{"start": "999ms", "think": "10ms"}])).startswith("No operation began")
+    assert "began no operation" in headline(store("raft", 1, [{"start": "999ms", "think": "10ms"}]))
     assert headline(store("raft", 1, [])).startswith("Every expectation")
     consumer = {"kind": "kafka_consumer", "name": "c", "count": 1,
                 "config": {"bootstrap.servers": "broker", "topic": "t", "group.id": "g"}}  # fmt: skip
@@ -556,14 +556,13 @@ def test_expectations_leave_the_invariants_on():
     )
 
 
-def test_a_second_violation_fails_the_run_unless_shrink_chose_the_checks():
+def test_the_effects_of_an_expected_violation_do_not_fail_the_run():
     faults = [{"at": "0s", "partition": ["n3", "n2"]}]
     scenario = store("raft", 0.5, [], faults, seed=1, expect={"vote_up_to_date": "violated"})
     scenario["nodes"][0]["bugs"] = ["R08_no_election_restriction"]
     done = run(scenario)
-    assert done.returncode == 1 and "To accept effects" in done.stdout
-    done = run({**scenario, "source": "Shrunk from swarm.json, seed 1"})
-    assert done.returncode == 0 and "not checked" in done.stdout
+    assert done.returncode == 0 and "accepted, see below" in done.stdout
+    assert run({**scenario, "expect": {}}).returncode == 1
 
 
 def pacelc(systems):

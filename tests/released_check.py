@@ -271,6 +271,20 @@ def scenarios_histories_clusters_and_links_load(release):
         run((0, 1), f"run {scenario} --seed {link['seed']} --set {shlex.quote(link['also'])}")
 
 
+@each_release
+def its_catalogue_keeps_its_exit_codes_except_as_the_manual_lists(release):
+    manual = (BUILD.source / "docs/compatibility.md").read_text()
+    rows = re.findall(rf"^\| {re.escape(release)} \| (.*?) \|", manual, re.MULTILINE)
+    differ = dict.fromkeys(re.findall(r"`(\w+)`", " ".join(rows)), 1)
+    files = sorted(Path("catalogue").glob("*.json"))
+    codes = {file: BUILD.run(f"run {file}", Path.cwd()).returncode for file in files}
+    print(f"# {release}: {list(codes.values()).count(0)} of {len(files)} scenarios exit with 0")
+    assert len(files) > 100
+    assert len(differ) <= 25
+    failed = {file.stem.split("-", 1)[1]: code for file, code in codes.items() if code}
+    assert failed == differ, failed.items() ^ differ.items()
+
+
 @test
 def saved_tests_run_as_tests_and_as_a_sweep(_):
     folder = BUILD.folder / "tests" / "released-0.8.0" / "found"

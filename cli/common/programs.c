@@ -126,7 +126,8 @@ static void visit_product(const struct server_product *p, programs_fn visit, voi
     const char *name = p->about.name[0] ? p->about.name : "the server";
     char what[200];
     if (p->binary) {
-        (void)snprintf(what, sizeof what, "the binary of %s", name);
+        (void)snprintf(what, sizeof what, "the binary of %s%s%s", name, p->value ? " named " : "",
+                       p->value ? strrchr(p->value, '/') + 1 : "");
         visit_place(what, p->binary, visit, context);
     } else if (p->release) {
         (void)snprintf(what, sizeof what, "the release of %s %s", name, p->wanted);
@@ -147,8 +148,8 @@ void programs_visit(const struct sim_plan *plan, programs_fn visit, void *contex
 {
     for (uint32_t g = 0; g < plan->group_count; g++) {
         const struct sim_plan_node *node = &plan->nodes[plan->groups[g].first_node];
-        if (server_product_of(node->kind)) {
-            visit_product(server_product_of(node->kind), visit, context);
+        for (const struct server_product *p = server_product_of(node->kind); p; p = p->upgrade) {
+            visit_product(p, visit, context);
         }
         /* A server's product and binary are not commands. */
         for (uint32_t i = node->kind->product ? SERVER_COMMAND : 0; i < node->kind->setting_count;

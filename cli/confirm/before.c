@@ -62,7 +62,7 @@ static cJSON *ask(const struct before *before, const char *command, const struct
     if (failure) {
         fprintf(stream, " --at %" PRIu64 " --futures %" PRIu64 " --check", failure->at_ns,
                 before->futures);
-        shell_put_word(failure->check, stream);
+        shell_put_word(failure->how.check.text, stream);
     }
     fputs(" 2>/dev/null", stream);
     FILE *output = fclose(stream) == 0 ? tmpfile() : NULL;
@@ -84,6 +84,22 @@ static uint64_t number_of(const cJSON *object, const char *name)
     return cJSON_IsNumber(number) ? (uint64_t)number->valuedouble : 0;
 }
 
+static const char *text_of(const cJSON *object, const char *name)
+{
+    return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, name));
+}
+
+void before_describe(struct failure *failure, const char *check, const char *verdict,
+                     const char *detail)
+{
+    struct outcome_failure *how = &failure->how;
+    const bool stuck = verdict && strcmp(verdict, sim_verdict_name(SIM_STUCK)) == 0;
+    how->verdict = stuck ? SIM_STUCK : SIM_VIOLATED;
+    (void)snprintf(how->check.text, sizeof how->check.text, "%s", check);
+    (void)snprintf(how->detail, sizeof how->detail, "%s", detail ? detail : "");
+    failure->recorded = true;
+}
+
 bool before_find_failure(const struct before *before, const char *wanted, struct failure *failure)
 {
     cJSON *run = ask(before, "run", NULL);
@@ -91,14 +107,13 @@ bool before_find_failure(const struct before *before, const char *wanted, struct
     const cJSON *check;
     cJSON_ArrayForEach(check, checks)
     {
-        const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(check, "name"));
+        const char *name = text_of(check, "name");
         const uint64_t event = number_of(check, "event");
         if (name && event > 0 && (failure->event == 0 || event < failure->event) &&
             (!wanted || strcmp(wanted, name) == 0)) {
-            (void)snprintf(failure->check, sizeof failure->check, "%s", name);
+            before_describe(failure, name, text_of(check, "verdict"), text_of(check, "detail"));
             failure->at_ns = number_of(check, "at_ns");
             failure->event = event;
-            failure->recorded = true;
         }
     }
     cJSON_Delete(run);

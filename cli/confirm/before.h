@@ -15,7 +15,7 @@ struct before {
 
 /* The failure to test. */
 struct failure {
-    char check[128]; /* "": unknown. */
+    struct outcome_failure how; /* Its check is "" if it is unknown. */
     uint64_t at_ns;
     uint64_t event;
     bool recorded;    /* It was violated in the run before the fix. */
@@ -26,6 +26,9 @@ struct failure {
 
 extern const char *const confirm_kind_names[CONFIRM_KIND_COUNT]; /* In JSON. */
 
+/* Fill in a failure from the texts that a run has printed or recorded; the last two may be NULL. */
+void before_describe(struct failure *failure, const char *check, const char *verdict,
+                     const char *detail);
 /* Find the first violation in the program's run; of `wanted` only, unless that is NULL. False if
  * there is none. */
 bool before_find_failure(const struct before *before, const char *wanted, struct failure *failure);

@@ -9,32 +9,48 @@ static const uint64_t leads_ns[] = {10 * SIM_MS, 100 * SIM_MS, SIM_S, 10 * SIM_S
 #define LEADS (sizeof leads_ns / sizeof *leads_ns)
 #define SHIFT_MAX_NS (100 * SIM_MS)
 
+/* Did it reach its end, and did its clients get answers? A fault that misses does not matter,
+ * because a fix may remove its trigger. */
+static bool has_evidence(const struct confirm_request *r, const struct sim_world *world)
+{
+    struct gaps gaps = {0};
+    bool tested = !sim_world_ended_early(world);
+    if (r->scenario && !evidence_gaps_of_run(r->scenario, world, &gaps)) {
+        tested &= gaps.items[0].kind != GAP_NOTHING_TESTED;
+    }
+    return tested;
+}
+
 /* Count a run by its result for the check. */
-static bool count_run(const struct runner *runner, const char *check, enum runner_end end,
-                      struct confirm_count *count)
+static bool count_run(const struct runner *runner, const struct confirm_request *r,
+                      enum runner_end end, struct confirm_count *count)
 {
     const struct sim_world *world = runner->world;
-    const struct sim_plan *plan = sim_world_plan(world);
-    uint64_t exercised = 0;
     if (end == RUNNER_CUT) {
         return false;
     }
     if (end == RUNNER_IMPOSSIBLE) {
         return true;
     }
+    const struct sim_plan *plan = sim_world_plan(world);
+    bool tested = false;
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
-        exercised += sim_check_is_called(plan, c, check)
-                         ? sim_world_check(world, c->group, c->check)->exercised
-                         : 0;
-        if (!sim_check_is_called(plan, c, check) && !sim_check_is_bound(c->check) &&
-            sim_world_check(world, c->group, c->check)->violated) {
+        const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
+        if (sim_check_is_called(plan, c, r->check)) {
+            tested |= state->exercised > 0 && state->verdict != SIM_UNKNOWN;
+        } else if (!sim_check_is_bound(c->check) && state->violated) {
             count->other = sim_check_name(plan, c->group, c->check);
         }
     }
+    const struct sim_plan_check *violated = outcome_first_violated(world, r->check);
+    const bool same = violated && (!r->failure || outcome_repeats(world, r->failure));
+    if (violated && !same) {
+        memcpy(count->different, outcome_failure_of(world, violated).detail, SIM_DETAIL_MAX);
+    }
     count->runs++;
-    count->violated += runner_has_caught(runner, world);
-    count->untested += exercised == 0;
+    count->violated += same;
+    count->untested += !same && (violated || !tested || !has_evidence(r, world));
     return true;
 }
 
@@ -43,8 +59,7 @@ static bool run_itself(struct runner *runner, const struct confirm_request *r,
 {
     struct sim_world *world;
     uint64_t wall_ns;
-    return count_run(runner, r->check, runner_run(runner, plan, r->seed, NULL, &world, &wall_ns),
-                     count);
+    return count_run(runner, r, runner_run(runner, plan, r->seed, NULL, &world, &wall_ns), count);
 }
 
 static bool run_with_other_chance(struct runner *runner, const struct confirm_request *r,
@@ -65,7 +80,7 @@ static bool run_with_other_chance(struct runner *runner, const struct confirm_re
         sim_world_reseed(world, number);
         end = runner_go(runner, world, SIM_NEVER);
     }
-    return count_run(runner, r->check, end, count);
+    return count_run(runner, r, end, count);
 }
 
 /* Shift each fault that has a time by up to a tenth of a second. */
@@ -164,12 +179,15 @@ static bool run_longer(struct runner *runner, const struct confirm_request *r, u
 /* ---- All runs -------------------------------------------------------------------------------- */
 
 bool confirm_run(struct runner *runner, const struct confirm_request *request,
-                 struct confirm_count counts[CONFIRM_KIND_COUNT])
+                 struct confirm_count counts[CONFIRM_KIND_COUNT], struct gaps *gaps)
 {
     runner->hunted = request->check;
     memset(counts, 0, CONFIRM_KIND_COUNT * sizeof *counts);
     bool good = run_itself(runner, request, request->plan, &counts[CONFIRM_ITSELF]);
     const uint64_t events = counts[CONFIRM_ITSELF].runs > 0 ? sim_world_events(runner->world) : 0;
+    if (events > 0 && request->scenario) {
+        (void)evidence_gaps_of_run(request->scenario, runner->world, gaps);
+    }
     for (uint32_t i = 1; i <= request->futures && good; i++) {
         if (progress_is_due()) {
             progress_show("variant %" PRIu32 " of %" PRIu32, i, request->futures);

@@ -81,7 +81,8 @@ static void take_bugs(struct sim_plan *plan, const struct sim_plan *present)
 static bool fits_shrunk(const struct option_list *fix)
 {
     for (size_t i = 0; i < fix->count; i++) {
-        if (!strstr(fix->items[i], "].config") && !strstr(fix->items[i], "].bugs")) {
+        if (!scenario_sets_nodes(fix->items[i], "config") &&
+            !scenario_sets_nodes(fix->items[i], "bugs")) {
             return false;
         }
     }
@@ -95,7 +96,7 @@ static bool load_shrunk(const struct confirm_words *w, const char *file, struct 
     const char **sets = calloc(w->sets.count + 1, sizeof *sets);
     size_t count = 0;
     for (size_t i = 0; sets && i < w->sets.count; i++) {
-        if (strstr(w->sets.items[i], "].config")) {
+        if (scenario_sets_nodes(w->sets.items[i], "config")) {
             sets[count++] = w->sets.items[i];
         }
     }
@@ -117,13 +118,13 @@ static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *p
         return;
     }
     (void)close(descriptor);
-    if (before_shrink(before, failure->check, file)) {
+    if (before_shrink(before, failure->how.check.text, file)) {
         const bool loaded = load_shrunk(w, file, &scenario);
         if (loaded) {
             take_bugs(&scenario.plan, present);
         }
         if (loaded && runner_init(&runner, &scenario.plan) &&
-            confirm_plan(&runner, &scenario.plan, failure->check, now)) {
+            confirm_plan(&runner, &scenario.plan, failure->how.check.text, now)) {
             failure->known[CONFIRM_SHRUNK] = true;
             failure->counts[CONFIRM_SHRUNK] = (struct confirm_count){.runs = 1, .violated = 1};
         }
@@ -140,18 +141,19 @@ static void read_failure(struct reading *reading, const char *seed, const char *
                          struct failure *failure)
 {
     char error[RECORDING_ERROR_MAX];
-    sqlite3_stmt *s = reading_query(reading,
-                                    "select \"check\", at_ns, event from verdicts where event is "
-                                    "not null and (?1 is null or seed = ?1) order by event",
-                                    error, sizeof error);
+    sqlite3_stmt *s = reading_query(
+        reading,
+        "select \"check\", at_ns, event, verdict, detail from verdicts where event is "
+        "not null and (?1 is null or seed = ?1) order by event",
+        error, sizeof error);
     (void)sqlite3_bind_text(s, 1, seed, -1, SQLITE_STATIC);
     while (s && !failure->recorded && sqlite3_step(s) == SQLITE_ROW) {
         const char *name = (const char *)sqlite3_column_text(s, 0);
         if (name && (!check || strcmp(check, name) == 0)) {
-            (void)snprintf(failure->check, sizeof failure->check, "%s", name);
+            before_describe(failure, name, (const char *)sqlite3_column_text(s, 3),
+                            (const char *)sqlite3_column_text(s, 4));
             failure->at_ns = (uint64_t)sqlite3_column_int64(s, 1);
             failure->event = (uint64_t)sqlite3_column_int64(s, 2);
-            failure->recorded = true;
         }
     }
     sqlite3_finalize(s);
@@ -197,11 +199,14 @@ static struct confirm_count sum_of(const struct confirm_count *counts)
         all.violated += counts[kind].violated;
         all.untested += counts[kind].untested;
         all.other = all.other.text[0] ? all.other : counts[kind].other;
+        if (!all.different[0]) {
+            memcpy(all.different, counts[kind].different, sizeof all.different);
+        }
     }
     return all;
 }
 
-enum verdict { FIXED, NOT_FIXED, MOVED, NEVER_SEEN, UNTESTED, OTHER_VERSION };
+enum verdict { FIXED, NOT_FIXED, MOVED, REPLACED, NEVER_SEEN, UNTESTED, OTHER_VERSION };
 static const struct {
     const char *name;
     const char *words;
@@ -209,6 +214,9 @@ static const struct {
     [FIXED] = {"fixed", "Fixed: none of these runs violates the check."},
     [NOT_FIXED] = {"not_fixed", "Not fixed."},
     [MOVED] = {"moved", "Moved, not fixed: the original run passes, but a variant of it fails."},
+    [REPLACED] =
+        {"replaced",
+         "Replaced, not fixed: no run has this failure, but the check fails in another way."},
     [NEVER_SEEN] = {"unknown", "Not known: the original failure was not reproduced. Give its "
                                "recording, or --before PROGRAM."},
     [UNTESTED] = {"unknown", "Not known: too few runs tested the check. A shrunk scenario may be "
@@ -231,6 +239,9 @@ static enum verdict verdict_of(const struct failure *failure, const struct confi
     const struct confirm_count all = sum_of(now);
     if (all.violated > 0) {
         return now[CONFIRM_ITSELF].violated > 0 ? NOT_FIXED : MOVED;
+    }
+    if (all.different[0]) {
+        return REPLACED;
     }
     if (!failure->recorded) {
         return NEVER_SEEN;
@@ -255,11 +266,12 @@ static void print_counts(const char *words, const struct confirm_count *before, 
 }
 
 static void print_report(const struct failure *failure, const struct confirm_count *now,
-                         uint64_t parts)
+                         uint64_t parts, const struct gaps *gaps)
 {
     char when[32];
     const struct confirm_count all = sum_of(now);
-    printf("%s %s violated at %s. Runs that violate it:\n", failure->check,
+    gaps_print(gaps, stdout);
+    printf("%s %s violated at %s. Runs that violate it:\n", failure->how.check.text,
            failure->recorded ? "was" : "was reportedly", story_time(failure->at_ns, when));
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         if (now[kind].runs > 0) {
@@ -267,7 +279,10 @@ static void print_report(const struct failure *failure, const struct confirm_cou
                          &now[kind]);
         }
     }
-    if (now[CONFIRM_ITSELF].untested > 0) {
+    if (all.different[0]) {
+        printf("Another failure of the check: %s\n", all.different);
+    }
+    if (now[CONFIRM_ITSELF].untested > 0 && !now[CONFIRM_ITSELF].different[0]) {
         printf("Warning: the run no longer reaches the situation in which it failed.\n");
     }
     if (all.violated == 0 && all.other.text[0]) {
@@ -310,10 +325,12 @@ static cJSON *counts_json(const struct confirm_count *counts, const bool *known)
 }
 
 static bool print_json(const struct failure *failure, const struct confirm_count *now,
-                       uint64_t parts)
+                       uint64_t parts, const struct gaps *gaps)
 {
     cJSON *object = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(object, "check", failure->check);
+    gaps_json(gaps, object);
+    result_json_text(object, "other_failure", sum_of(now).different);
+    (void)cJSON_AddStringToObject(object, "check", failure->how.check.text);
     (void)cJSON_AddStringToObject(object, "verdict", verdicts[verdict_of(failure, now)].name);
     result_json_u64(object, "at_ns", failure->at_ns);
     result_json_text(object, "before_version", failure->version);
@@ -331,13 +348,18 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
 {
     struct confirm_count now[CONFIRM_KIND_COUNT];
     struct runner runner = {0};
+    struct gaps gaps = {0};
+    /* A sweep records the message of only the first failure of each seed. */
     const struct confirm_request request = {.plan = &scenario->plan,
+                                            .scenario = scenario,
+                                            .failure =
+                                                failure->how.detail[0] ? &failure->how : NULL,
                                             .seed = before->seed,
-                                            .check = failure->check,
+                                            .check = failure->how.check.text,
                                             .at_ns = failure->at_ns,
                                             .futures = (uint32_t)w->futures};
     int code = EXIT_INPUT;
-    if (!options_check(&scenario->plan, failure->check)) {
+    if (!options_check(&scenario->plan, failure->how.check.text)) {
         return EXIT_INPUT;
     }
     if (!runner_init(&runner, &scenario->plan)) {
@@ -346,7 +368,7 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
     }
     runner.stop = &interrupt_signal;
     const uint64_t parts = parts_at(&runner, scenario, recorded, failure);
-    if (confirm_run(&runner, &request, now)) {
+    if (confirm_run(&runner, &request, now, &gaps)) {
         if (before->program) {
             before_ask_version(before, failure);
             before_count_futures(before, failure);
@@ -356,8 +378,8 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
         }
         code = verdict_of(failure, now) == FIXED ? EXIT_MET : EXIT_UNMET;
         if (!w->json) {
-            print_report(failure, now, parts);
-        } else if (!print_json(failure, now, parts)) {
+            print_report(failure, now, parts, &gaps);
+        } else if (!print_json(failure, now, parts, &gaps)) {
             code = EXIT_FAULT;
         }
     } else {
@@ -434,7 +456,7 @@ static int confirm_recorded(const struct confirm_words *w, const struct recorded
     int code = EXIT_INPUT;
     const bool repeats =
         dprintf(descriptor, "%s", standalone ? standalone : run->scenario_text) > 0 &&
-        before_find_failure(&before, failure->check, &again);
+        before_find_failure(&before, failure->how.check.text, &again);
     cJSON_free(standalone);
     before.program = repeats ? before.program : NULL;
     (void)snprintf(failure->version, sizeof failure->version, "%s", run->version);
@@ -541,9 +563,9 @@ static bool choose_failure(const struct confirm_words *w, struct before before,
                    "failure.db) and confirm that file, or name a build without the fix with "
                    "--before PROGRAM");
     } else {
-        (void)snprintf(failure->check, sizeof failure->check, "%s", w->check);
+        (void)snprintf(failure->how.check.text, sizeof failure->how.check.text, "%s", w->check);
     }
-    return failure->check[0];
+    return failure->how.check.text[0];
 }
 
 static int confirm_scenario(const struct confirm_words *w)

@@ -24,7 +24,7 @@ static void print_verdicts(const struct sim_world *world)
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        if (c->expected != SIM_EXPECT_NOTHING || !outcome_check_met(c->expected, state->verdict)) {
+        if (c->expected != SIM_EXPECT_NOTHING || !outcome_is_met(world, c)) {
             printf(INDENT "%-9s %s%s", sim_verdict_name(state->verdict),
                    sim_check_name(plan, c->group, c->check).text, state->detail[0] ? ": " : "");
             story_detail(state->detail, stdout);

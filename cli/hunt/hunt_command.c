@@ -88,7 +88,6 @@ static bool make_folder(const char *folder)
 static bool save_test(struct hunt *h, size_t place, uint64_t budget)
 {
     const struct hunt_cause *cause = &h->search.causes[place];
-    const struct hunt_outcome *first = &cause->first;
     struct hunt_finding *f = &h->findings[place];
     cJSON *starts = cJSON_CreateArray();
     for (uint64_t i = 0; i < cause->count && i < HUNT_EXAMPLES_MAX; i++) {
@@ -98,11 +97,8 @@ static bool save_test(struct hunt *h, size_t place, uint64_t budget)
         cJSON_Delete(starts);
         return errors_no_memory();
     }
-    f->lasting = (struct lasting){.origin = h->system.stated.file,
-                                  .check = first->check.text,
-                                  .detail = first->detail,
-                                  .crash = first->crashed ? first->detail + first->reason_at : NULL,
-                                  .budget = budget};
+    f->lasting = (struct lasting){
+        .origin = h->system.stated.file, .failure = &cause->first.failure, .budget = budget};
     lasting_make(&f->lasting, starts);
     const bool saved = tree_save(f->lasting.test, f->lasting.origin, f->test);
     cJSON_Delete(f->lasting.test);
@@ -120,7 +116,7 @@ static bool found(void *context, const struct hunt_cause *cause)
     /* An earlier hunt's test keeps its name. */
     for (unsigned number = 1; number == 1 || access(f->test, F_OK) == 0; number++) {
         f->name[0] = f->test[0] = '\0';
-        SIM_APPEND(f->name, "%s-%" PRIu64, cause->first.check.text, cause->first.seed);
+        SIM_APPEND(f->name, "%s-%" PRIu64, cause->first.failure.check.text, cause->first.seed);
         if (number > 1) {
             SIM_APPEND(f->name, "-%u", number);
         }
@@ -128,8 +124,9 @@ static bool found(void *context, const struct hunt_cause *cause)
     }
     if (!h->json) {
         progress_end();
-        (void)printf("Seed %" PRIu64 ": %s is %s\n", cause->first.seed, cause->first.check.text,
-                     sim_verdict_name(cause->first.verdict));
+        (void)printf("Seed %" PRIu64 ": %s is %s\n", cause->first.seed,
+                     cause->first.failure.check.text,
+                     sim_verdict_name(cause->first.failure.verdict));
         (void)fflush(stdout);
     }
     return save_test(h, place, 0);
@@ -177,7 +174,7 @@ static void delegate(int (*command)(int, char **), const char *const *words, con
 static void describe(const struct hunt *h, size_t place, uint64_t budget)
 {
     struct hunt_finding *f = &h->findings[place];
-    const char *check = h->search.causes[place].first.check.text;
+    const char *check = h->search.causes[place].first.failure.check.text;
     char folder[PATH_MAX] = "";
     char events[24] = "";
     SIM_APPEND(folder, "%s/shrunk", h->out);
@@ -259,8 +256,8 @@ static int hunt(struct hunt *h)
         const struct hunt_search *s = &h->search;
         const enum hunt_end end = s->counts[HUNT_REFUSED] ? HUNT_REFUSED : HUNT_CUT_SHORT;
         errors_in(h->file, 0, "no seed ran to its end; seed %" PRIu64 ": %s%s%s",
-                  s->firsts[end].seed, s->firsts[end].detail, h->cut_short[0] ? "; see " : "",
-                  h->cut_short);
+                  s->firsts[end].seed, s->firsts[end].failure.detail,
+                  h->cut_short[0] ? "; see " : "", h->cut_short);
         return EXIT_INPUT;
     }
     if (!h->json) {
@@ -268,7 +265,7 @@ static int hunt(struct hunt *h)
     } else if (!hunt_report_json(h)) {
         return EXIT_FAULT;
     }
-    return h->search.cause_count > 0 ? EXIT_UNMET : EXIT_MET;
+    return h->search.cause_count > 0 || !h->search.conclusive ? EXIT_UNMET : EXIT_MET;
 }
 
 int command_hunt(int argc, char **argv)

@@ -110,10 +110,10 @@ static void print_finding(const struct hunt_cause *cause, const struct hunt_find
 {
     const struct hunt_outcome *o = &cause->first;
     const struct lasting *l = &f->lasting;
-    (void)printf("\n%s%s %s%s in %" PRIu64 " seed%s, first in seed %" PRIu64
-                 " after %.2f cpu s\n  %s\n",
-                 COLOUR_BOLD, o->check.text, sim_verdict_name(o->verdict), COLOUR_OFF, cause->count,
-                 SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->detail);
+    (void)printf(
+        "\n%s%s %s%s in %" PRIu64 " seed%s, first in seed %" PRIu64 " after %.2f cpu s\n  %s\n",
+        COLOUR_BOLD, o->failure.check.text, sim_verdict_name(o->failure.verdict), COLOUR_OFF,
+        cause->count, SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->failure.detail);
     (void)printf("  test         %s runs %" PRIu64 " seed%s", f->test, l->seeds,
                  SIM_PLURAL(l->seeds));
     if (l->runs > 0) {
@@ -134,13 +134,14 @@ static void print_skipped(const struct hunt_search *s, enum hunt_end end, const 
     if (s->counts[end] > 0) {
         (void)printf("%" PRIu64 " seed%s %s. The first is %" PRIu64 ": %s\n", s->counts[end],
                      s->counts[end] == 1 ? " was" : "s were", what, s->firsts[end].seed,
-                     s->firsts[end].detail);
+                     s->firsts[end].failure.detail);
     }
 }
 
 void hunt_report_text(const struct hunt *h)
 {
     const struct hunt_search *s = &h->search;
+    gaps_print(&s->gaps, stdout);
     for (uint32_t i = 0; i < s->cause_count; i++) {
         print_finding(&s->causes[i], &h->findings[i]);
     }
@@ -163,9 +164,11 @@ void hunt_report_text(const struct hunt *h)
     print_skipped(s, HUNT_REFUSED, "skipped, because the draw contradicts the scenario");
     (void)printf("%s%" PRIu32 " finding%s in %" PRIu64
                  " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
-                 interrupted() ? "Stopped: " : "", s->cause_count, SIM_PLURAL(s->cause_count),
-                 (uint64_t)s->tally.seeds, SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns),
-                 (uint64_t)s->tally.served);
+                 interrupted()                     ? "Stopped: "
+                 : s->conclusive || s->cause_count ? ""
+                                                   : "Inconclusive: ",
+                 s->cause_count, SIM_PLURAL(s->cause_count), (uint64_t)s->tally.seeds,
+                 SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns), (uint64_t)s->tally.served);
     if (s->cause_count > 0) {
         const char *const words[] = {"test", h->out, NULL};
         (void)printf("Run the tests: %s\n", shell_line(words, NULL, 0));
@@ -182,9 +185,9 @@ static void add_file(cJSON *row, const char *key, const char *file)
 static cJSON *finding_json(const struct hunt_cause *cause, const struct hunt_finding *f)
 {
     cJSON *row = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(row, "check", cause->first.check.text);
-    (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(cause->first.verdict));
-    (void)cJSON_AddStringToObject(row, "detail", cause->first.detail);
+    (void)cJSON_AddStringToObject(row, "check", cause->first.failure.check.text);
+    (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(cause->first.failure.verdict));
+    (void)cJSON_AddStringToObject(row, "detail", cause->first.failure.detail);
     result_json_seed(row, "seed", cause->first.seed);
     result_json_u64(row, "seeds", cause->count);
     (void)cJSON_AddNumberToObject(row, "cpu_s", seconds(cause->first.cpu_ns));
@@ -204,7 +207,7 @@ static void add_skipped(cJSON *object, const char *key, const struct hunt_search
     result_json_u64(row, "seeds", s->counts[end]);
     if (s->counts[end] > 0) {
         result_json_seed(row, "seed", s->firsts[end].seed);
-        (void)cJSON_AddStringToObject(row, "detail", s->firsts[end].detail);
+        (void)cJSON_AddStringToObject(row, "detail", s->firsts[end].failure.detail);
     }
 }
 
@@ -218,6 +221,7 @@ bool hunt_report_json(const struct hunt *h)
     result_json_u64(object, "seeds_answered", s->tally.served);
     (void)cJSON_AddNumberToObject(object, "cpu_s", seconds(s->tally.cpu_ns));
     (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
+    gaps_json(&s->gaps, object);
     cJSON *findings = tree_array(object, "findings");
     for (uint32_t i = 0; i < s->cause_count; i++) {
         (void)cJSON_AddItemToArray(findings, finding_json(&s->causes[i], &h->findings[i]));

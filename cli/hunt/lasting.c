@@ -6,7 +6,6 @@
 
 #include "cli/hunt/tree.h"
 #include "scenarios/src/run/interrupt.h"
-#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
 #include "sim/base/text.h"
@@ -51,17 +50,13 @@ struct climb {
 static void count_run(struct climb *c, const struct sim_world *world, struct sample *sample)
 {
     const struct sim_plan *plan = sim_world_plan(world);
-    const char *crash = c->lasting->crash;
     struct sim_metrics metrics;
-    bool hit = false;
+    const bool hit = outcome_repeats(world, c->lasting->failure);
     bool tested = false;
     for (const struct sim_plan_check *p = plan->checks; p < plan->checks + plan->check_count; p++) {
         const struct sim_check_state *state = sim_world_check(world, p->group, p->check);
-        if (sim_check_is_called(plan, p, c->lasting->check)) {
-            tested |= state->exercised > state->violated;
-            hit |= state->violated &&
-                   (!crash || outcome_same_crash(state->detail + state->reason_at, crash));
-        }
+        tested |= state->exercised > state->violated &&
+                  sim_check_is_called(plan, p, c->lasting->failure->check.text);
     }
     sim_world_metrics(world, &metrics);
     for (uint32_t kind = 0; kind < SIM_FAULT_KIND_COUNT; kind++) {
@@ -104,8 +99,8 @@ static void measure(struct climb *c, const cJSON *tree, uint64_t hits, uint64_t 
         c->spent += cost;
         if (progress_is_due()) {
             progress_show("%s a test for %s: %" PRIu64 " of %" PRIu64 " seeds fail",
-                          progress_bar(c->spent, c->lasting->budget + cost).text, c->lasting->check,
-                          c->of_best.hits, c->of_best.runs);
+                          progress_bar(c->spent, c->lasting->budget + cost).text,
+                          c->lasting->failure->check.text, c->of_best.hits, c->of_best.runs);
         }
     }
     runner_forget(&c->runner);
@@ -344,20 +339,23 @@ static cJSON *narrow(const struct lasting *lasting, const cJSON *start)
     struct sim_measure measure;
     cJSON *tree = cJSON_Duplicate(start, true);
     const bool loads = tree_load(&scenario, start, lasting->origin);
-    const bool is_limit = loads && sim_measure_find(&scenario.plan, lasting->check, &measure);
+    const bool is_limit =
+        loads && sim_measure_find(&scenario.plan, lasting->failure->check.text, &measure);
     if (loads && scenario.plan.settle_ns > 0) {
         tree_set_time(tree, "settle", scenario.plan.settle_ns);
     }
-    cJSON *limit = cJSON_Duplicate(tree_get(tree_get(tree, "expect"), lasting->check), true);
+    cJSON *limit =
+        cJSON_Duplicate(tree_get(tree_get(tree, "expect"), lasting->failure->check.text), true);
     for (size_t i = 0; i < sizeof dropped / sizeof *dropped; i++) {
         cJSON_DeleteItemFromObjectCaseSensitive(tree, dropped[i]);
     }
     cJSON_DeleteItemFromObjectCaseSensitive(tree, "expect");
     cJSON *checks = tree_array(tree, "checks");
     if (is_limit) {
-        tree_set(tree_object(tree, "expect"), lasting->check, cJSON_Duplicate(limit, true));
+        tree_set(tree_object(tree, "expect"), lasting->failure->check.text,
+                 cJSON_Duplicate(limit, true));
     } else {
-        (void)cJSON_AddItemToArray(checks, cJSON_CreateString(lasting->check));
+        (void)cJSON_AddItemToArray(checks, cJSON_CreateString(lasting->failure->check.text));
     }
     if (!tree_lists(checks, "crash_free")) {
         (void)cJSON_AddItemToArray(checks, cJSON_CreateString("crash_free"));
@@ -449,10 +447,10 @@ static void finish(struct lasting *l, cJSON *test, const struct sample *sample, 
     l->hits = sample->hits;
     l->reliable = needed <= seeds_max && sample->varies;
     l->seeds = needed <= seeds_max ? needed : sample->runs ? seeds_max : 1;
-    SIM_APPEND(text, "Regression test of %s", l->check);
+    SIM_APPEND(text, "Regression test of %s", l->failure->check.text);
     tree_set(test, "title", cJSON_CreateString(text));
     text[0] = '\0';
-    SIM_APPEND(text, "The check first failed with: %s. ", l->detail);
+    SIM_APPEND(text, "The check first failed with: %s. ", l->failure->detail);
     if (sample->runs > 0) {
         SIM_APPEND(text, "With the bug, %" PRIu64 " of %" PRIu64 " seeds failed. ", l->hits,
                    l->runs);
@@ -486,7 +484,7 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
     const bool loads = tree_load(&scenario, c.best, lasting->origin);
     const bool slow = loads && !sim_plan_takes_snapshots(&scenario.plan);
     if (loads && budget > 0 && runner_init(&c.runner, &scenario.plan)) {
-        c.runner.hunted = lasting->check;
+        c.runner.hunted = lasting->failure->check.text;
         c.runner.stop = &interrupt_signal;
         sim_rng_derive(&c.rng, 1, "lasting");
         const uint64_t each = budget / 4 / (uint64_t)cJSON_GetArraySize(starts);
@@ -500,7 +498,7 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
             improve(&c, lasting->budget / 4 * 3);
         }
         measure(&c, c.best, HITS_FINAL, lasting->budget / 4, &final);
-        demand_situation(c.best, lasting->check, &final);
+        demand_situation(c.best, lasting->failure->check.text, &final);
         if (final.runs > 0 && !tree_get(c.best, "expect_over_seeds")) {
             demand_service(&c);
         }

@@ -8,15 +8,13 @@
 
 #include <cjson/cJSON.h>
 
-#include "scenarios/src/scenario.h"
+#include "scenarios/src/run/outcome.h"
 
 #define LASTING_BUDGET UINT64_C(40000000) /* Events. */
 
 struct lasting {
-    const char *origin; /* The file that the scenarios stand for. */
-    const char *check;  /* The name of the check that must fail. */
-    const char *detail; /* Its message in a failing run. */
-    const char *crash;  /* Of a crash: the reason, which must stay the same. Else NULL. */
+    const char *origin;                    /* The file that the scenarios stand for. */
+    const struct outcome_failure *failure; /* The one that the test must show. */
     uint64_t budget;
 
     cJSON *test;   /* The result, for cJSON_Delete(). */

@@ -14,7 +14,6 @@
 #include "cli/hunt/tree.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/interrupt.h"
-#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
 #include "sim/base/text.h"
@@ -28,8 +27,16 @@ struct board {
     atomic_uint_least64_t taken;
     atomic_uint_least64_t at[JOBS_MAX];       /* The seed of each worker, */
     atomic_uint_least64_t since_ns[JOBS_MAX]; /* and when it began. */
+    atomic_bool busy[JOBS_MAX];               /* It is within that seed. */
+    uint64_t judged[JOBS_MAX];                /* Its runs that have verdicts, */
     struct hunt_tally tally;
+    uint8_t evidence[]; /* and their evidence: that of its last run, then that of all. */
 };
+
+static uint8_t *evidence_of(const struct hunt_search *s, struct board *board, uint32_t job)
+{
+    return board->evidence + 2 * (size_t)job * evidence_bytes(&s->system->stated.plan);
+}
 
 /* ---- One seed -------------------------------------------------------------------------------- */
 
@@ -74,31 +81,21 @@ static void count_run(const struct sim_world *world, struct hunt_tally *tally,
 
 static void judge(const struct sim_world *world, struct hunt_outcome *o)
 {
-    const struct sim_plan *plan = sim_world_plan(world);
-    uint64_t first = UINT64_MAX;
-    for (const struct sim_plan_check *c = plan->checks; c < plan->checks + plan->check_count; c++) {
-        const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        if (state->violated && state->event < first) {
-            first = state->event;
-            o->end = HUNT_FOUND;
-            o->check = sim_check_name(plan, c->group, c->check);
-            o->crashed =
-                c->check == SIM_CHECK_CRASH_FREE || sim_check_is_called(plan, c, "starts_again");
-            o->verdict = state->judged ? state->verdict : SIM_VIOLATED;
-            o->reason_at = state->reason_at;
-            memcpy(o->detail, state->detail, sizeof o->detail);
-        }
-    }
-    if (o->end == HUNT_PASSED &&
-        (sim_world_was_cut_short(world) || sim_world_limit(world) != SIM_LIMIT_NONE)) {
+    const struct sim_plan_check *first = outcome_first_violated(world, "all");
+    if (first) {
+        o->end = HUNT_FOUND;
+        o->failure = outcome_failure_of(world, first);
+    } else if (sim_world_was_cut_short(world) || sim_world_limit(world) != SIM_LIMIT_NONE) {
         o->end = HUNT_CUT_SHORT;
-        sim_world_stop_text(world, o->detail);
+        sim_world_stop_text(world, o->failure.detail);
     }
 }
 
+/* Without `evidence` to fill in, the run has no faults. */
 static struct hunt_outcome run_seed(const struct hunt_system *system, struct runner *runner,
-                                    struct hunt_tally *tally, uint64_t seed, bool calm)
+                                    struct hunt_tally *tally, uint64_t seed, uint8_t *evidence)
 {
+    const bool calm = !evidence;
     struct hunt_outcome o = {.seed = seed};
     struct scenario scenario;
     struct watch watch = {&scenario.plan, tally};
@@ -108,17 +105,20 @@ static struct hunt_outcome run_seed(const struct hunt_system *system, struct run
     cJSON *tree = hunt_draw(system, seed, calm);
     if (!tree_load(&scenario, tree, system->stated.file)) {
         o.end = HUNT_REFUSED;
-        SIM_APPEND(o.detail, "%s: %s", scenario.error_count ? scenario.errors->path : "$",
+        SIM_APPEND(o.failure.detail, "%s: %s", scenario.error_count ? scenario.errors->path : "$",
                    scenario.error_count ? scenario.errors->message : "out of memory");
     } else if (runner_run(runner, &scenario.plan, seed, &sink, &world, &wall_ns) ==
                    RUNNER_IMPOSSIBLE &&
                !runner->world) {
         o.end = HUNT_CUT_SHORT;
-        memcpy(o.detail, runner->problem, sizeof o.detail);
+        memcpy(o.failure.detail, runner->problem, sizeof o.failure.detail);
     } else {
         count_run(world, tally, &o);
         judge(world, &o);
         o.hung = runner->hung;
+        if (evidence) {
+            evidence_of_run(&system->stated.plan, world, evidence);
+        }
     }
     runner_forget(runner);
     scenario_release(&scenario);
@@ -139,8 +139,9 @@ bool hunt_system_works(const struct hunt_system *system)
     const bool slow = !sim_plan_takes_snapshots(&system->stated.plan);
     bool works = false;
     for (uint64_t seed = 1; seed <= (slow ? 1 : CALM_RUNS) && !works; seed++) {
-        o = run_seed(system, &runner, &unused, seed, true);
-        works = interrupt_signal || (o.end == HUNT_FOUND && !o.crashed && o.verdict != SIM_STUCK) ||
+        o = run_seed(system, &runner, &unused, seed, NULL);
+        works = interrupt_signal ||
+                (o.end == HUNT_FOUND && !o.failure.quotes && o.failure.verdict != SIM_STUCK) ||
                 ((o.served || !o.asked) && o.end != HUNT_CUT_SHORT);
     }
     runner_release(&runner);
@@ -148,11 +149,12 @@ bool hunt_system_works(const struct hunt_system *system)
         return true;
     }
     if (o.end == HUNT_REFUSED) {
-        return errors_in(file, 0, "a drawn scenario contradicts this one: %s", o.detail);
+        return errors_in(file, 0, "a drawn scenario contradicts this one: %s", o.failure.detail);
     }
     return errors_in(file, 0, "without any fault, the system %s%s%s",
-                     o.crashed || o.end == HUNT_CUT_SHORT ? "does not run" : "answers no operation",
-                     o.detail[0] ? ": " : "", o.detail);
+                     o.failure.quotes || o.end == HUNT_CUT_SHORT ? "does not run"
+                                                                 : "answers no operation",
+                     o.failure.detail[0] ? ": " : "", o.failure.detail);
 }
 
 /* ---- In a worker ----------------------------------------------------------------------------- */
@@ -174,8 +176,10 @@ static uint64_t cpu_ns(void)
 static _Noreturn void work(const struct hunt_search *s, struct board *board, uint32_t job, int out)
 {
     struct runner runner;
+    const struct sim_plan *plan = &s->system->stated.plan;
+    uint8_t *evidence = evidence_of(s, board, job);
     uint64_t counted_ns = 0;
-    if (!runner_init(&runner, &s->system->stated.plan)) {
+    if (!runner_init(&runner, plan)) {
         errors_note("a worker could not start: %s", runner.problem);
         _exit(EXIT_FAULT);
     }
@@ -183,8 +187,14 @@ static _Noreturn void work(const struct hunt_search *s, struct board *board, uin
     for (uint64_t i; (i = board->taken++) <= s->last_seed - s->first_seed;) {
         board->at[job] = s->first_seed + i;
         board->since_ns[job] = runner_wall_ns();
+        board->busy[job] = true;
         struct hunt_outcome o =
-            run_seed(s->system, &runner, &board->tally, s->first_seed + i, false);
+            run_seed(s->system, &runner, &board->tally, s->first_seed + i, evidence);
+        board->busy[job] = false;
+        if (o.end == HUNT_PASSED) {
+            evidence_add(plan, evidence + evidence_bytes(plan), board->judged[job], evidence);
+            board->judged[job]++;
+        }
         const uint64_t used_ns = cpu_ns() - counted_ns;
         counted_ns += used_ns;
         o.cpu_ns = atomic_fetch_add(&board->tally.cpu_ns, used_ns) + used_ns;
@@ -213,19 +223,14 @@ static pid_t start_worker(const struct hunt_search *s, struct board *board, uint
     return pid > 0 ? pid : 0;
 }
 
-static bool same_cause(const struct hunt_outcome *a, const struct hunt_outcome *b)
-{
-    return strcmp(a->check.text, b->check.text) == 0 && a->verdict == b->verdict &&
-           (!a->crashed || outcome_same_crash(a->detail + a->reason_at, b->detail + b->reason_at));
-}
-
 static bool arrived(struct hunt_search *s, const struct hunt_outcome *o)
 {
     if (s->counts[o->end]++ == 0) {
         s->firsts[o->end] = *o;
     }
     struct hunt_cause *cause = s->causes;
-    while (cause < s->causes + s->cause_count && !same_cause(&cause->first, o)) {
+    while (cause < s->causes + s->cause_count &&
+           !outcome_same_failure(&cause->first.failure, &o->failure)) {
         cause++;
     }
     if (o->end != HUNT_FOUND || cause == s->causes + s->causes_max) {
@@ -261,13 +266,17 @@ static uint32_t tend(struct hunt_search *s, struct board *board, pid_t *workers,
     uint32_t left = 0;
     for (uint32_t job = 0; job < s->jobs; job++) {
         int status = 0;
-        if (workers[job] && waitpid(workers[job], &status, WNOHANG) == workers[job]) {
-            workers[job] = 0;
-        }
-        if (WIFSIGNALED(status)) {
+        const bool gone = workers[job] && waitpid(workers[job], &status, WNOHANG) == workers[job];
+        workers[job] = gone ? 0 : workers[job];
+        if (gone && (WIFSIGNALED(status) || board->busy[job])) {
             struct hunt_outcome o = {.end = HUNT_CUT_SHORT, .seed = board->at[job]};
-            SIM_APPEND(o.detail, "the worker process died: signal %d", WTERMSIG(status));
+            SIM_APPEND(o.failure.detail, "the worker process died: %s %d",
+                       WIFSIGNALED(status) ? "signal" : "exit code",
+                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+            gaps_add(&s->gaps, GAP_WORKER_DIED, "seed %" PRIu64 ", because %s", o.seed,
+                     o.failure.detail);
             (void)arrived(s, &o);
+            board->busy[job] = false;
             workers[job] = start_worker(s, board, job, out);
         }
         left += workers[job] != 0;
@@ -283,7 +292,8 @@ static void name_unfinished(struct hunt_search *s, const struct board *board, ui
     const uint64_t took_ns = now_ns - board->since_ns[job];
     if (now_ns - begin_ns >= s->for_ns && took_ns > s->for_ns / 2) {
         struct hunt_outcome o = {.end = HUNT_CUT_SHORT, .seed = board->at[job]};
-        SIM_APPEND(o.detail, "it was still running when the time was up; try a longer --for");
+        SIM_APPEND(o.failure.detail,
+                   "it was still running when the time was up; try a longer --for");
         (void)arrived(s, &o);
     }
 }
@@ -319,11 +329,31 @@ static bool supervise(struct hunt_search *s, struct board *board, const int ends
     return good && receive(s, ends[0], 0);
 }
 
+/* A finding ends its run, and so leaves much untested for a reason that is no gap. */
+static void find_gaps(struct hunt_search *s, struct board *board)
+{
+    const struct sim_plan *plan = &s->system->stated.plan;
+    uint64_t runs = 0;
+    for (uint32_t job = 0; job < s->jobs; job++) {
+        if (board->judged[job] > 0) {
+            evidence_add(plan, board->evidence, runs,
+                         evidence_of(s, board, job) + evidence_bytes(plan));
+            runs += board->judged[job];
+        }
+    }
+    s->conclusive = s->gaps.count == 0;
+    if (runs > 0 && s->cause_count == 0) {
+        s->conclusive &= evidence_gaps(&s->system->stated, board->evidence, runs, &s->gaps);
+    }
+}
+
 bool hunt_search_run(struct hunt_search *s)
 {
     int ends[2];
+    const size_t size_bytes =
+        sizeof(struct board) + 2 * (size_t)s->jobs * evidence_bytes(&s->system->stated.plan);
     struct board *board =
-        mmap(NULL, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(NULL, size_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (board == MAP_FAILED) {
         return errors_no_memory();
     }
@@ -336,6 +366,7 @@ bool hunt_search_run(struct hunt_search *s)
         errors_add("could not open a pipe: %s", strerror(errno));
     }
     memcpy(&s->tally, &board->tally, sizeof s->tally);
-    (void)munmap(board, sizeof *board);
+    find_gaps(s, board);
+    (void)munmap(board, size_bytes);
     return good;
 }

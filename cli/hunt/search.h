@@ -6,7 +6,8 @@
 #include <stdatomic.h>
 
 #include "cli/hunt/draw.h"
-#include "sim/world/world.h"
+#include "scenarios/src/run/evidence.h"
+#include "scenarios/src/run/outcome.h"
 
 #define HUNT_CAUSES_MAX 64
 #define HUNT_EXAMPLES_MAX 12
@@ -25,15 +26,11 @@ struct hunt_outcome {
     uint64_t cpu_ns; /* Of all workers together, until the end of this run. */
     bool asked;      /* The system has clients, */
     bool served;     /* and it has served an operation. */
-    bool crashed;    /* The check is crash_free, or starts_again. */
     bool hung;       /* A model crashed by not returning, which costs seconds in each run. */
-    uint32_t verdict;
-    uint32_t reason_at; /* See struct sim_check_state. */
-    struct sim_check_name check;
-    char detail[SIM_DETAIL_MAX];
+    struct outcome_failure failure; /* The first. Of any other end, `detail` tells the cause. */
 };
 
-/* Findings have the same cause if the same check fails first, and a crash has the same reason. */
+/* The findings whose first failure is the same. */
 struct hunt_cause {
     struct hunt_outcome first;
     uint64_t count;
@@ -63,6 +60,8 @@ struct hunt_search {
     bool (*found)(void *context, const struct hunt_cause *cause);
     void *context;
 
+    struct gaps gaps;
+    bool conclusive; /* It has no gaps but those that the scenario accepts. */
     struct hunt_tally tally;
     struct hunt_cause causes[HUNT_CAUSES_MAX];
     uint32_t cause_count;

@@ -154,6 +154,39 @@ static void folder_of(const char *file, char folder[PATH_MAX])
     }
 }
 
+/* A setting that is a path even without a dot or slash. */
+static bool is_binary(const cJSON *value)
+{
+    return value->string && strcmp(value->string, "binary") == 0;
+}
+
+static void replace_texts(cJSON *value, const char *old, const char *text)
+{
+    for (cJSON *inner = value ? value->child : NULL; inner; inner = inner->next) {
+        replace_texts(inner, old, text);
+    }
+    if (cJSON_IsString(value) && strcmp(value->valuestring, old) == 0) {
+        (void)cJSON_SetValuestring(value, text);
+    }
+}
+
+void tree_restore_paths(cJSON *tree, const cJSON *original, const char *origin)
+{
+    for (const cJSON *inner = original->child; inner; inner = inner->next) {
+        tree_restore_paths(tree, inner, origin);
+    }
+    if (cJSON_IsString(original) && original->valuestring[0] != '/' &&
+        (is_binary(original) || (original->string && strcmp(original->string, "product") == 0))) {
+        char path[PATH_MAX];
+        char real[PATH_MAX];
+        folder_of(origin, path);
+        SIM_APPEND(path, "%s", original->valuestring);
+        if (realpath(path, real)) {
+            replace_texts(tree, real, original->valuestring);
+        }
+    }
+}
+
 /* Put `way` before each text that is the relative path of a file in `folder`. */
 static void redirect(cJSON *value, const char *folder, const char *way)
 {
@@ -163,7 +196,7 @@ static void redirect(cJSON *value, const char *folder, const char *way)
         redirect(inner, folder, way);
     }
     const char *text = cJSON_GetStringValue(value);
-    if (!text || text[0] == '/' || !strpbrk(text, "./")) {
+    if (!text || text[0] == '/' || !(strpbrk(text, "./") || is_binary(value))) {
         return;
     }
     SIM_APPEND(path, "%s%.*s", folder, (int)strcspn(text, " "), text);
@@ -180,6 +213,17 @@ static void redirect(cJSON *value, const char *folder, const char *way)
         }
         SIM_APPEND(path, "%s%.*s%s", kept || !way[0] ? "" : "./", (int)kept, way, text);
         (void)cJSON_SetValuestring(value, path);
+    }
+}
+
+static void redirect_settings(const cJSON *settings, const char *folder, const char *way)
+{
+    for (cJSON *setting = settings ? settings->child : NULL; setting; setting = setting->next) {
+        /* These are relative to the working folder. */
+        if (strcmp(setting->string, "command") != 0 &&
+            strcmp(setting->string, "open_folders") != 0) {
+            redirect(setting, folder, way);
+        }
     }
 }
 
@@ -200,17 +244,14 @@ static void move_paths(cJSON *tree, const char *origin, const char *file)
     SIM_APPEND(way, "%s", from + shared);
     redirect(tree_get(tree, "plugins"), from, way);
     redirect(tree_get(tree_get(tree, "topology"), "regions"), from, way);
-    const cJSON *group;
-    cJSON_ArrayForEach(group, tree_get(tree, "nodes"))
+    const cJSON *each;
+    cJSON_ArrayForEach(each, tree_get(tree, "nodes"))
     {
-        const cJSON *config = tree_get(group, "config");
-        for (cJSON *setting = config ? config->child : NULL; setting; setting = setting->next) {
-            /* These are relative to the working folder. */
-            if (strcmp(setting->string, "command") != 0 &&
-                strcmp(setting->string, "open_folders") != 0) {
-                redirect(setting, from, way);
-            }
-        }
+        redirect_settings(tree_get(each, "config"), from, way);
+    }
+    cJSON_ArrayForEach(each, tree_get(tree, "faults"))
+    {
+        redirect_settings(tree_get(tree_get(each, "admin"), "set"), from, way);
     }
 }
 

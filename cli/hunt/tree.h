@@ -41,5 +41,7 @@ SIM_NODISCARD bool tree_load(struct scenario *scenario, const cJSON *tree, const
 /* Write a tree that was loaded from `origin` to `file`, with the names of other files adjusted.
  * False after a message. */
 SIM_NODISCARD bool tree_save(const cJSON *tree, const char *origin, const char *file);
+/* The loader makes the paths of servers absolute. Write them as the file `origin` has them. */
+void tree_restore_paths(cJSON *tree, const cJSON *original, const char *origin);
 
 #endif

@@ -29,7 +29,7 @@ static enum validity validity_of(const struct sim_world *world)
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const uint32_t verdict = sim_world_check(world, c->group, c->check)->verdict;
-        if (outcome_is_finding(verdict) && !outcome_check_met(c->expected, verdict)) {
+        if (outcome_is_finding(verdict) && !outcome_is_met(world, c)) {
             return INVALID;
         }
     }

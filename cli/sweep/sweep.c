@@ -13,7 +13,6 @@
 
 #include "cli/sweep/tally.h"
 #include "scenarios/src/run/interrupt.h"
-#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/runner.h"
 #include "sim/base/heap.h"
 #include "sim/base/text.h"
@@ -59,11 +58,13 @@ static void fill_verdicts(const struct sim_world *world, struct sweep_outcome *o
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        o->verdicts[i] = (struct sweep_verdict){state->exercised, state->at_ns,
-                                                state->violated ? state->event : 0, state->verdict};
-        const bool met = outcome_check_met(c->expected, state->verdict);
+        const uint32_t expected = outcome_expected(world, c);
+        o->verdicts[i] =
+            (struct sweep_verdict){state->exercised, state->at_ns,
+                                   state->violated ? state->event : 0, state->verdict, expected};
+        const bool met = outcome_check_met(expected, state->verdict);
         const bool finding =
-            !met || (c->expected != SIM_VIOLATED && outcome_is_finding(state->verdict));
+            !met || (expected != SIM_VIOLATED && outcome_is_finding(state->verdict));
         o->verdicts[i].finding = finding;
         const bool first = o->finding == SIM_NOBODY || (found_met && !met) ||
                            (found_met == met && state->violated && state->event < o->finding_event);
@@ -71,7 +72,7 @@ static void fill_verdicts(const struct sim_world *world, struct sweep_outcome *o
             o->finding = i;
             found_met = met;
             o->finding_event = state->violated ? state->event : UINT64_MAX;
-            memcpy(o->detail, state->detail, sizeof o->detail);
+            o->failure = outcome_failure_of(world, c);
             o->reason_at = state->reason_at;
         }
     }
@@ -86,7 +87,8 @@ static void run_seed(const struct scenario *scenario, struct runner *runner, uin
         runner_run(runner, &scenario->plan, seed, NULL, &world, &wall_ns) == RUNNER_IMPOSSIBLE;
     if (!runner->world) {
         o->limit = SIM_LIMIT_MEMORY;
-        memcpy(o->detail, runner->problem, sizeof o->detail);
+        o->failure.quotes = true;
+        memcpy(o->failure.detail, runner->problem, sizeof o->failure.detail);
         memcpy(o->limit_detail, runner->problem, sizeof o->limit_detail);
         return;
     }
@@ -104,8 +106,10 @@ static void run_seed(const struct scenario *scenario, struct runner *runner, uin
         }
     }
     fill_verdicts(world, o);
+    evidence_of_run(&scenario->plan, world, sweep_evidence(&scenario->plan, o));
     if (o->impossible) {
-        memcpy(o->detail, runner->problem, sizeof o->detail);
+        o->failure.quotes = true;
+        memcpy(o->failure.detail, runner->problem, sizeof o->failure.detail);
     }
 }
 
@@ -161,6 +165,9 @@ struct sweep {
     struct worker workers[JOBS_MAX];
     uint64_t *hashes; /* By seed, in order; 0 where it is not known. */
     uint32_t failed_trials;
+    uint8_t *evidence; /* Of the seeds that have verdicts, */
+    uint64_t judged;   /* and their number. */
+    uint64_t died;     /* Seeds whose worker did. */
 };
 
 static bool start_worker(struct sweep *sweep, uint32_t job)
@@ -208,7 +215,12 @@ static void arrived(struct sweep *sweep, const struct sweep_outcome *outcome)
         sim_trace_fold(outcome->hash, (uint64_t)outcome->signal << 1 | outcome->met);
     result->seeds_done++;
     result->events += outcome->events;
-    result->met &= outcome->met;
+    result->verdicts_met &= outcome->met;
+    sweep->died += outcome->signal != 0;
+    if (!outcome->signal && !outcome->impossible) {
+        const struct sim_plan *plan = &sweep->request->scenario->plan;
+        evidence_add(plan, sweep->evidence, sweep->judged++, sweep_evidence(plan, outcome));
+    }
     tally_add(result->over_seeds, outcome);
     for (uint32_t i = 0; i < sweep->request->scenario->plan.check_count; i++) {
         const struct sweep_verdict *v = &outcome->verdicts[i];
@@ -253,8 +265,9 @@ static void worker_gone(struct sweep *sweep, uint32_t job)
         struct sweep_outcome *dead = outcome_new(sweep->request, sweep->request->first_seed + at);
         if (dead) {
             dead->signal = WIFSIGNALED(status) ? WTERMSIG(status) : SIGKILL;
-            (void)snprintf(dead->detail, sizeof dead->detail, "the worker process died: signal %d",
-                           dead->signal);
+            dead->failure.quotes = true;
+            (void)snprintf(dead->failure.detail, sizeof dead->failure.detail,
+                           "the worker process died: signal %d", dead->signal);
             arrived(sweep, dead);
             free(dead);
         }
@@ -332,6 +345,23 @@ static int by_seed(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
+/* Returns whether the scenario accepts them. Runs with a finding may have ended before their
+ * faults. */
+static bool find_gaps(struct sweep *sweep, uint64_t count)
+{
+    struct sweep_result *result = sweep->result;
+    const bool stopped = result->interrupted || atomic_load(&sweep->board->stop);
+    const uint64_t lost = sweep->died + (stopped ? 0 : count - result->seeds_done);
+    if (lost > 0) {
+        gaps_add(&result->gaps, GAP_WORKER_DIED,
+                 "%" PRIu64 " of %" PRIu64 " seeds, because a worker process died", lost, count);
+    }
+    const bool judges = sweep->judged > 0 && result->others_unmet == 0;
+    return (!judges || evidence_gaps(sweep->request->scenario, sweep->evidence, sweep->judged,
+                                     &result->gaps)) &&
+           lost == 0;
+}
+
 static void conclude(struct sweep *sweep)
 {
     struct sweep_result *result = sweep->result;
@@ -345,13 +375,15 @@ static void conclude(struct sweep *sweep)
     }
     for (uint32_t i = 0; i < plan->check_count; i++) {
         if (plan->checks[i].expected == SIM_EXPECT_SOMETIMES && result->checks[i].violated == 0) {
-            result->met = false;
+            result->verdicts_met = false;
         }
     }
     result->interrupted = interrupted() || (result->gave_up && result->seeds_done < count);
     for (uint32_t i = 0; i < sweep->request->scenario->over_seeds_count; i++) {
-        result->met &= tally_judge(result->over_seeds, i).met;
+        result->verdicts_met &= tally_judge(result->over_seeds, i).met;
     }
+    result->conclusive = find_gaps(sweep, count);
+    result->met = result->verdicts_met && result->conclusive;
 }
 
 static void release(struct sweep *sweep)
@@ -363,6 +395,7 @@ static void release(struct sweep *sweep)
         (void)munmap(sweep->board, sizeof *sweep->board);
     }
     free(sweep->hashes);
+    free(sweep->evidence);
 }
 
 void sweep_print_limits(const struct sweep_result *result, const char *before, void *stream)
@@ -392,11 +425,12 @@ enum sim_status sweep_run(const struct sweep_request *request, struct sweep_resu
     struct sweep sweep = {.request = request, .result = result};
     const uint64_t count = request->last_seed - request->first_seed + 1;
     assert(request->jobs > 0 && request->jobs <= JOBS_MAX);
-    *result = (struct sweep_result){.met = true};
+    *result = (struct sweep_result){.verdicts_met = true};
+    sweep.evidence = malloc(evidence_bytes(&request->scenario->plan));
     sweep.hashes = calloc(count, sizeof *sweep.hashes);
     sweep.board =
         mmap(NULL, sizeof *sweep.board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    bool good = sweep.hashes && sweep.board != MAP_FAILED;
+    bool good = sweep.hashes && sweep.evidence && sweep.board != MAP_FAILED;
     result->checks = calloc(request->scenario->plan.check_count + 1, sizeof *result->checks);
     for (uint32_t j = 0; j < request->jobs; j++) {
         sweep.workers[j].outcome = outcome_new(request, 0);

@@ -7,8 +7,8 @@
 #ifndef SCENARIOS_SWEEP_H
 #define SCENARIOS_SWEEP_H
 
-#include "scenarios/src/scenario.h"
-#include "sim/world/world.h"
+#include "scenarios/src/run/evidence.h"
+#include "scenarios/src/run/outcome.h"
 
 /* The result of a check in one seed's run. */
 struct sweep_verdict {
@@ -16,6 +16,7 @@ struct sweep_verdict {
     uint64_t at_ns;     /* Of its first violation, */
     uint64_t event;     /* 0 if there is none. */
     uint32_t verdict;   /* enum sim_verdict; SIM_NOBODY: there is none. */
+    uint32_t expected;  /* outcome_expected() */
     bool finding;       /* It is unexpected, or noteworthy. */
 };
 
@@ -32,15 +33,16 @@ struct sweep_outcome {
     bool impossible;      /* It ran out of memory or stalled without a violation; see `detail`. */
     enum sim_limit limit; /* That the run reached, */
     char limit_detail[SIM_DETAIL_MAX]; /* and sim_world_stop_text(). */
-    char detail[SIM_DETAIL_MAX];       /* Of the first finding. */
+    struct outcome_failure failure;    /* The first finding; without one, only `detail`. */
     uint32_t reason_at;                /* See struct sim_check_state. */
-    struct sweep_verdict verdicts[]; /* Of the plan's checks, in their order; then its measures. */
+    struct sweep_verdict
+        verdicts[]; /* Of the plan's checks, in their order; then its measures and its evidence. */
 };
 
 static inline size_t sweep_outcome_bytes(const struct sim_plan *plan)
 {
     return sizeof(struct sweep_outcome) + plan->check_count * sizeof(struct sweep_verdict) +
-           sim_measure_count(plan) * sizeof(uint64_t);
+           sim_measure_count(plan) * sizeof(uint64_t) + evidence_bytes(plan);
 }
 
 /* The values of all sim_measure_count() measures. */
@@ -48,6 +50,12 @@ static inline uint64_t *sweep_measures(const struct sim_plan *plan,
                                        const struct sweep_outcome *outcome)
 {
     return (uint64_t *)(uintptr_t)&outcome->verdicts[plan->check_count];
+}
+
+static inline uint8_t *sweep_evidence(const struct sim_plan *plan,
+                                      const struct sweep_outcome *outcome)
+{
+    return (uint8_t *)(sweep_measures(plan, outcome) + sim_measure_count(plan));
 }
 
 /* A check in all seeds together. */
@@ -78,12 +86,15 @@ struct sweep_result {
     uint64_t seeds_done;
     uint64_t hash; /* Over all seeds in order; independent of `jobs`. */
     uint64_t events;
-    bool interrupted;           /* By a signal, or because it gave up. */
-    bool gave_up;               /* A program could not be run in any of the first seeds. */
-    bool met;                   /* Every seed met what is expected, and `sometimes` happened. */
-    bool failed;                /* No worker could be started. */
-    struct sweep_tally *checks; /* Of the plan's checks, in their order. */
-    struct tally *over_seeds;   /* For tally_judge(). */
+    bool interrupted;  /* By a signal, or because it gave up. */
+    bool gave_up;      /* A program could not be run in any of the first seeds. */
+    bool verdicts_met; /* Every seed met what is expected, and `sometimes` happened. */
+    bool conclusive;   /* It has no gaps but those that the scenario accepts. */
+    bool met;          /* Both. */
+    struct gaps gaps;
+    bool failed;                     /* No worker could be started. */
+    struct sweep_tally *checks;      /* Of the plan's checks, in their order. */
+    struct tally *over_seeds;        /* For tally_judge(). */
     struct sweep_outcome **findings; /* In order of seed. */
     size_t finding_count;
     uint64_t unrunnable;               /* Seeds in which a program could not be run, */

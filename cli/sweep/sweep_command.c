@@ -67,7 +67,7 @@ static bool read_words(struct sweep_words *words, struct sweep_request *request,
     }
     struct stat status;
     if (stat(words->files[0], &status) == 0 && S_ISDIR(status.st_mode)) {
-        return errors_add("%s is a folder; leave out --seeds to run its tests", words->files[0]);
+        return errors_add("%s is a folder; `test` runs its tests", words->files[0]);
     }
     if (!options_seeds(words->seeds, &words->first_seed, &words->last_seed)) {
         return false;
@@ -103,7 +103,8 @@ static void record_outcome(void *context, const struct sweep_outcome *o)
                                      .exercised = o->verdicts[i].exercised,
                                      .at_ns = o->verdicts[i].at_ns,
                                      .event = o->verdicts[i].event,
-                                     .detail = i == o->finding ? o->detail : ""};
+                                     .detail = i == o->finding ? o->failure.detail : ""};
+        view->checks[i].check.expected = o->verdicts[i].expected;
     }
     /* An error stays with the recording until it is closed. */
     (void)!recording_add_outcome(view->recorder.recording, &row);

@@ -10,7 +10,6 @@
 #include "reports/base/printer.h"
 #include "reports/output/output.h"
 #include "reports/story/result_json.h"
-#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/text/utf8.h"
 
 #define LINES_PER_CAUSE 5
@@ -71,20 +70,10 @@ static bool is_missing(const struct sweep_report *report, uint32_t place)
 
 static const char missing_words[] = "expected to be violated in some seed, but never was";
 
-/* Did the code of a node, or of the whole process, fail? */
-static bool is_crash(const struct sweep_report *report, const struct sweep_outcome *o)
+/* A seed without verdicts has its cause in `detail`. */
+static bool same_cause(const struct sweep_outcome *a, const struct sweep_outcome *b)
 {
-    return o->signal ||
-           (!o->impossible &&
-            report->request->scenario->plan.checks[o->finding].check == SIM_CHECK_CRASH_FREE);
-}
-
-static bool same_cause(const struct sweep_report *report, const struct sweep_outcome *a,
-                       const struct sweep_outcome *b)
-{
-    return a->finding == b->finding && strcmp(verdict_of(a), verdict_of(b)) == 0 &&
-           ((!is_crash(report, a) && !a->impossible) ||
-            outcome_same_crash(a->detail + a->reason_at, b->detail + b->reason_at));
+    return a->impossible == b->impossible && outcome_same_failure(&a->failure, &b->failure);
 }
 
 /* Is this a finding besides the first? Verdicts that a limit left unknown are not. */
@@ -124,7 +113,7 @@ static void print_others(const struct sweep_report *report, const struct sweep_o
         size_t counts[SIM_VERDICT_COUNT] = {0};
         for (size_t i = 0; i < result->finding_count; i++) {
             const struct sweep_outcome *o = result->findings[i];
-            if (is_other(o, c) && same_cause(report, cause, o)) {
+            if (is_other(o, c) && same_cause(cause, o)) {
                 counts[o->verdicts[c].verdict]++;
             }
         }
@@ -145,19 +134,19 @@ static void print_cause(const struct sweep_report *report, size_t first, void *s
     const struct sweep_outcome *cause = result->findings[first];
     size_t count = 0;
     for (size_t i = first; i < result->finding_count; i++) {
-        count += same_cause(report, cause, result->findings[i]);
+        count += same_cause(cause, result->findings[i]);
     }
     const char *expected = expected_of(report, cause);
     fprintf(stream, "\n%s%s %s%s%s%s in %zu of %" PRIu64 " seeds, first in seed %" PRIu64 "\n",
             COLOUR_BOLD, check_of(report, cause).text, verdict_of(cause), COLOUR_OFF,
             *expected ? ", expected " : "", expected, count, result->seeds_done, cause->seed);
-    if (cause->detail[0]) {
-        fprintf(stream, "  %s\n", cause->detail);
+    if (cause->failure.detail[0]) {
+        fprintf(stream, "  %s\n", cause->failure.detail);
     }
     print_others(report, cause, stream);
     size_t shown = 0;
     for (size_t i = first; i < result->finding_count && shown < LINES_PER_CAUSE; i++) {
-        if (same_cause(report, cause, result->findings[i])) {
+        if (same_cause(cause, result->findings[i])) {
             fprintf(stream, "  %s\n", sweep_report_line(report, result->findings[i]->seed));
             shown++;
         }
@@ -173,7 +162,7 @@ static void print_causes(const struct sweep_report *report, void *stream)
     for (size_t i = 0; i < result->finding_count; i++) {
         bool seen = false;
         for (size_t j = 0; j < i && !seen; j++) {
-            seen = same_cause(report, result->findings[i], result->findings[j]);
+            seen = same_cause(result->findings[i], result->findings[j]);
         }
         if (!seen) {
             print_cause(report, i, stream);
@@ -209,8 +198,10 @@ static void print_tested(const struct sweep_report *report, void *stream)
     for (uint32_t i = 0; i < check_count(report); i++) {
         const struct sweep_tally *tally = &report->result->checks[i];
         if (tally->tested > 0) {
-            fprintf(stream, "  %-22s %12" PRIu64 " times in %" PRIu32 " of %" PRIu32 " seeds\n",
+            fprintf(stream, "  %-22s %12" PRIu64 " times in %" PRIu32 " of %" PRIu32 " seeds",
                     name_of(report, i).text, tally->exercised, tally->tested, tally->judged);
+            fprintf(stream, tally->violated ? "; violated in %" PRIu32 "\n" : "\n",
+                    tally->violated);
         } else if (tally->judged > 0) {
             fprintf(stream,
                     "  %-22s %snever tested%s: no run had an event that this check applies to\n",
@@ -238,6 +229,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
             scenario->title ? scenario->title : scenario->file, scenario->file,
             report->request->first_seed, report->request->last_seed);
     scenario_print_notes(scenario, stream);
+    gaps_print(&result->gaps, stream);
     print_causes(report, stream);
     sweep_print_limits(result, "\n", stream);
     print_missing(report, stream);
@@ -254,7 +246,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
         return;
     }
     fprintf(stream, "%s%s\n",
-            result->met ? "Every expectation was met" : "Some expectation was NOT met",
+            evidence_conclusion(result->verdicts_met, result->conclusive, &result->gaps),
             result->interrupted ? " in these seeds." : ".");
 }
 
@@ -280,7 +272,7 @@ static cJSON *findings_json(const struct sweep_report *report, bool met)
         (void)cJSON_AddStringToObject(row, "check", check_of(report, o).text);
         (void)cJSON_AddStringToObject(row, "verdict", verdict_of(o));
         add_expected(row, met ? "sometimes" : expected_of(report, o));
-        (void)cJSON_AddStringToObject(row, "detail", o->detail);
+        (void)cJSON_AddStringToObject(row, "detail", o->failure.detail);
         result_json_limit(row, o->limit, o->limit_detail);
         cJSON *others = cJSON_AddObjectToObject(row, "others"); /* Check -> verdict. */
         for (uint32_t c = 0; c < check_count(report); c++) {
@@ -377,6 +369,7 @@ cJSON *sweep_report_object(const struct sweep_report *report)
     (void)cJSON_AddBoolToObject(object, "met", result->met);
     (void)cJSON_AddBoolToObject(object, "stopped", result->interrupted);
     (void)cJSON_AddBoolToObject(object, "interrupted", result->interrupted); /* Its first name. */
+    gaps_json(&result->gaps, object);
     cJSON *failures = findings_json(report, false);
     add_missing(report, failures);
     add_over_seeds(object, report, failures);
@@ -430,7 +423,9 @@ static void put_case(const struct sweep_report *report, FILE *out, const char *n
 {
     fputs("    <testcase classname=\"", out);
     put_xml(out, report->request->scenario->file);
-    fprintf(out, "\" name=\"%s\"", name);
+    fputs("\" name=\"", out);
+    put_xml(out, name);
+    fputc('"', out);
 }
 
 static void put_failure(const struct sweep_report *report, const struct sweep_outcome *o, FILE *out)
@@ -441,18 +436,30 @@ static void put_failure(const struct sweep_report *report, const struct sweep_ou
     fprintf(out, "><failure message=\"%s %s", check_of(report, o).text, verdict_of(o));
     const char *expected = expected_of(report, o);
     fprintf(out, "%s%s", *expected ? ", expected " : "", expected);
-    if (is_crash(report, o)) { /* Reports group by message. */
+    if (o->failure.quotes && !o->impossible) { /* Reports group by message. */
         fputs(": ", out);
-        put_xml(out, o->detail + o->reason_at);
+        put_xml(out, o->failure.detail + o->reason_at);
     }
     if (*name_others(report, o, text, sizeof text)) {
         fprintf(out, "; also %s", text);
     }
     fputs("\">", out);
-    put_xml(out, o->detail);
+    put_xml(out, o->failure.detail);
     fputs("\n", out);
     put_xml(out, sweep_report_line(report, o->seed));
     fputs("</failure></testcase>\n", out);
+}
+
+/* A testcase that passes if `failure` is NULL. */
+static void put_judged(const struct sweep_report *report, const char *name, const char *failure,
+                       FILE *out)
+{
+    put_case(report, out, name);
+    if (failure) {
+        fputs("><failure message=\"", out);
+        put_xml(out, failure);
+    }
+    fputs(failure ? "\"/></testcase>\n" : "/>\n", out);
 }
 
 /* For a check that is expected to be violated in some seed. */
@@ -460,31 +467,10 @@ static void put_sometimes(const struct sweep_report *report, uint32_t place, FIL
 {
     const struct sim_check_name check = name_of(report, place);
     char name[sizeof check.text + 30];
+    char failure[sizeof check.text + sizeof missing_words + 5];
     (void)snprintf(name, sizeof name, "%s is violated sometimes", check.text);
-    put_case(report, out, name);
-    if (is_missing(report, place)) {
-        fprintf(out, "><failure message=\"%s was %s\"/></testcase>\n", check.text, missing_words);
-    } else {
-        fputs("/>\n", out);
-    }
-}
-
-/* For a demand on all seeds together. */
-static void put_over_seeds(const struct sweep_report *report, uint32_t i, FILE *out)
-{
-    const struct over_seeds *o = &report->request->scenario->over_seeds[i];
-    const struct tally_verdict v = tally_judge(report->result->over_seeds, i);
-    fputs("    <testcase classname=\"", out);
-    put_xml(out, report->request->scenario->file);
-    fputs("\" name=\"", out);
-    put_xml(out, o->words);
-    if (v.met) {
-        fputs("\"/>\n", out);
-    } else {
-        fputs("\"><failure message=\"", out);
-        put_xml(out, v.is);
-        fputs("\"/></testcase>\n", out);
-    }
+    (void)snprintf(failure, sizeof failure, "%s was %s", check.text, missing_words);
+    put_judged(report, name, is_missing(report, place) ? failure : NULL, out);
 }
 
 /* One testcase for each seed that breaks an expectation, one for any other seeds, and one for each
@@ -508,14 +494,14 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
     /* Without checks, a seed that reached a limit has no finding. */
     const bool limited = check_count(report) == 0 && result->limited > 0;
     const bool others = result->seeds_done > failures + (limited ? result->limited : 0);
+    const bool inconclusive = result->verdicts_met && !result->conclusive;
     fputs("  <testsuite name=\"", out);
     put_xml(out, report->request->scenario->file);
     fprintf(out, "\" tests=\"%zu\" failures=\"%zu\" errors=\"%d\" time=\"%.3f\">\n",
-            failures + sometimes + over_seeds + stopped + others + limited,
-            failures + missing + limited, stopped, (double)report->wall_ns / 1e9);
+            failures + sometimes + over_seeds + stopped + others + limited + inconclusive,
+            failures + missing + limited + inconclusive, stopped, (double)report->wall_ns / 1e9);
     if (others) {
-        put_case(report, out, "other seeds");
-        fputs("/>\n", out);
+        put_judged(report, "other seeds", NULL, out);
     }
     for (size_t i = 0; i < result->finding_count; i++) {
         if (!result->findings[i]->met) {
@@ -528,13 +514,15 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
         }
     }
     for (uint32_t i = 0; i < over_seeds; i++) {
-        put_over_seeds(report, i, out);
+        const struct tally_verdict v = tally_judge(result->over_seeds, i);
+        put_judged(report, report->request->scenario->over_seeds[i].words, v.met ? NULL : v.is,
+                   out);
     }
     if (limited) {
-        put_case(report, out, "no seed reaches a limit");
-        fputs("><failure message=\"", out);
-        put_xml(out, result->limit_detail);
-        fputs("\"/></testcase>\n", out);
+        put_judged(report, "no seed reaches a limit", result->limit_detail, out);
+    }
+    if (inconclusive) {
+        put_judged(report, "the scenario is fully tested", result->gaps.items[0].text, out);
     }
     if (stopped) {
         put_case(report, out, "all seeds");

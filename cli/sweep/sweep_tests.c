@@ -89,7 +89,7 @@ static bool load_test(struct scenario *scenario, const char *file, const struct 
                       file);
 }
 
-/* A test is vacuous if no seed fails, but the seeds together miss a demand. */
+/* A test is vacuous if no seed fails, but the seeds together miss a demand or leave a gap. */
 static void report(struct suite *suite, const struct sweep_report *r)
 {
     const struct sweep_result *result = r->result;
@@ -110,6 +110,7 @@ static void report(struct suite *suite, const struct sweep_report *r)
     }
     (void)printf("%-8s %s, %" PRIu64 " seed%s in %.2f s\n", verdict, r->request->scenario->file,
                  result->seeds_done, SIM_PLURAL(result->seeds_done), (double)r->wall_ns / 1e9);
+    gaps_print(&result->gaps, stdout);
     if (!result->met && !result->interrupted) {
         sweep_report_failures(r, stdout);
         (void)printf("\n");

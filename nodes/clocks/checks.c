@@ -287,7 +287,7 @@ static void hybrid_bounds(void *state, struct sim_checker *checker)
     .figure_count = sizeof((const struct sim_figure[]){__VA_ARGS__}) / sizeof(struct sim_figure)
 
 const struct sim_check_kind clocks_checks[CLOCKS_CHECK_COUNT] = {
-    {CHECK(wall_clock_order),
+    {CHECK(wall_clock_order), .is_trade_off = true,
      .summary = "If event a happened before event b, a's wall clock time is not later. Clock skew "
                 "violates this.",
      FIGURES({"wall_clock_inversions",
@@ -295,7 +295,7 @@ const struct sim_check_kind clocks_checks[CLOCKS_CHECK_COUNT] = {
     {CHECK(lamport_order),
      .summary = "If event a happened before event b, a's Lamport time is smaller.",
      FIGURES({"ordered_pairs", "Pairs of events of which one happened before the other."})},
-    {CHECK(lamport_converse),
+    {CHECK(lamport_converse), .is_trade_off = true,
      .summary = "If event a has a smaller Lamport time than event b, a happened before b. This is "
                 "false in almost every run.",
      FIGURES({"concurrent_pairs", "Pairs of events of which neither happened before the other."},
@@ -314,7 +314,7 @@ const struct sim_check_kind clocks_checks[CLOCKS_CHECK_COUNT] = {
              {"hybrid_lead_max",
               "The most by which a hybrid clock was ahead of physical time (l - pt).", true},
              {"hybrid_count_max", "The largest counter (c) of a hybrid clock."})},
-    {CHECK(offset_order),
+    {CHECK(offset_order), .is_trade_off = true,
      .summary = "If event a happened before event b, a's offset is smaller. This needs one "
                 "partition and await_offset.",
      FIGURES({"offset_inversions",

@@ -108,6 +108,7 @@ const struct sim_check_kind pb_checks[PB_CHECK_COUNT] = {
     {STORE_NO_LOST_WRITES, .told = lost_told, .ended = store_note_write, .asks = lost_asks,
      .finish = store_judge_by_leader},
     {.name = "single_primary",
+     .is_trade_off = true,
      .summary = "No primary accepts an operation after its successor has accepted one.",
      .state_bytes = sizeof(struct newest_primary),
      .observed = single_observed,

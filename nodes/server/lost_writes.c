@@ -1,14 +1,20 @@
 /* The check no_lost_writes. After healing, it reads each key that has an acknowledged write.
  *
  * A list or a log must contain every acknowledged value. A register has lost each acknowledged
- * write that began after the write of its final value had ended. The check holds only if every key
- * was read. */
+ * write that began after the write of its final value had ended. A read may be stale, so a write is
+ * lost only if no node has it, in several rounds of reads.
+ *
+ * The check holds only if every key was read, and if later writes have not hidden all those from
+ * before the last time that a node went down. */
 #include <inttypes.h>
 
 #include "nodes/server/server.h"
 #include "sim/check/checker.h"
 #include "sim/client/history.h"
 #include "sim/plan/measures.h"
+
+#define ROUNDS 3
+#define ROUND_NS SIM_S
 
 const struct sim_figure server_lost_figure = {"acked_lost",
                                               "Acknowledged writes that are missing at the end."};
@@ -20,6 +26,7 @@ struct write { /* Acknowledged or in doubt. */
     struct sim_moment acked; /* Its event is UINT64_MAX if the write is in doubt. */
     uint32_t client;
     uint32_t server;
+    bool found; /* A final read has it, or a later write. */
 };
 
 struct object {
@@ -27,14 +34,18 @@ struct object {
     uint32_t reader; /* The function that reads all of it. */
     uint64_t key;
     struct write *writes;
-    bool due; /* It has an acknowledged write, and has not been read at the end. */
+    bool due;                 /* It has an acknowledged write that no final read has found. */
+    uint64_t value;           /* Of a register, in the latest final read. */
+    uint32_t tries;           /* The final reads since the first that missed a write, */
+    uint32_t server;          /* who answered that, */
+    struct sim_moment missed; /* and when. */
+    uint64_t next_ns;         /* The next round begins. */
 };
 
 struct kept {
     struct object *objects;
     struct object *asked; /* The last one; the next read is of the one after it. */
     uint64_t due_count;
-    uint64_t judged_count;
     uint64_t lost;
     bool reading; /* The final reads have begun. */
 };
@@ -102,36 +113,74 @@ static bool contains(const struct sim_history_row *row, uint64_t value)
     return i < row->word_count;
 }
 
-static void judge(struct kept *kept, struct sim_checker *checker, struct object *object,
-                  const struct sim_history_row *row)
+static bool is_missing(const struct write *write)
+{
+    return write->acked.event != UINT64_MAX && !write->found;
+}
+
+static void report_lost(struct kept *kept, struct sim_checker *checker, const struct object *object)
 {
     const bool is_register = object->reader == SIM_READ;
-    const uint64_t until = is_register ? written_until(object, row->result) : 0;
     const struct write *first = NULL;
     for (const struct write *write = object->writes; write; write = write->earlier) {
-        if (write->acked.event != UINT64_MAX &&
-            (is_register ? write->invoke_event > until : !contains(row, write->value))) {
+        if (is_missing(write)) {
             sim_checker_mark_lost(checker, write->client, write->acked.at_ns, 1);
             kept->lost++;
             first = write;
         }
     }
+    if (first) {
+        sim_checker_violate_at(checker, object->server, object->missed,
+                               "at %s, %s acknowledged that %" PRIu64 " was %s %" PRIu64
+                               ", but the final read from %s %s",
+                               sim_measure_text(first->acked.at_ns, SIM_UNIT_NS, (char[32]){0}),
+                               sim_checker_name(checker, first->server), first->value,
+                               is_register                       ? "written to register"
+                               : object->reader == SIM_READ_LIST ? "appended to list"
+                                                                 : "sent to log",
+                               object->key, sim_checker_name(checker, object->server),
+                               !is_register    ? "does not have it"
+                               : object->value ? "finds an older value"
+                                               : "finds no value");
+    }
+}
+
+static void conclude(struct kept *kept, struct sim_checker *checker, struct object *object)
+{
+    report_lost(kept, checker, object);
     object->due = false;
     kept->due_count--;
-    kept->judged_count++;
-    if (first) {
-        sim_checker_violate(checker, row->server,
-                            "at %s, %s acknowledged that %" PRIu64 " was %s %" PRIu64
-                            ", but the final read from %s %s",
-                            sim_measure_text(first->acked.at_ns, SIM_UNIT_NS, (char[32]){0}),
-                            sim_checker_name(checker, first->server), first->value,
-                            is_register                       ? "written to register"
-                            : object->reader == SIM_READ_LIST ? "appended to list"
-                                                              : "sent to log",
-                            object->key, sim_checker_name(checker, row->server),
-                            !is_register  ? "does not have it"
-                            : row->result ? "finds an older value"
-                                          : "finds no value");
+}
+
+/* Mark what a successful read has found. Returns whether that leaves no write missing. */
+static bool take_read(struct object *object, const struct sim_history_row *row)
+{
+    const bool is_register = object->reader == SIM_READ;
+    const uint64_t until = is_register ? written_until(object, row->result) : 0;
+    bool complete = true;
+    for (struct write *write = object->writes; write; write = write->earlier) {
+        write->found |= is_register ? write->invoke_event <= until : contains(row, write->value);
+        complete &= !is_missing(write);
+    }
+    object->value = row->result;
+    return complete;
+}
+
+static void judge(struct kept *kept, struct sim_checker *checker, struct object *object,
+                  const struct sim_history_row *row)
+{
+    const uint32_t nodes = sim_checker_nodes(checker);
+    const bool answered = row->outcome == SIM_OUTCOME_OK;
+    const bool complete = answered && take_read(object, row);
+    if (answered && object->tries == 0) {
+        object->server = row->server;
+        object->missed = sim_checker_moment(checker);
+    }
+    object->tries += answered || object->tries > 0;
+    if (complete || object->tries > ROUNDS * nodes) {
+        conclude(kept, checker, object);
+    } else if (object->tries > 1 && (object->tries - 1) % nodes == 0) {
+        object->next_ns = sim_checker_now_ns(checker) + ROUND_NS;
     }
 }
 
@@ -150,33 +199,71 @@ void server_kept_ended(void *state, struct sim_checker *checker, const struct si
             note_write(kept, checker, row, &part);
         }
     }
-    struct object *object = kept->reading && row->outcome == SIM_OUTCOME_OK
-                                ? find(kept, row->operation.function, row->operation.key)
-                                : NULL;
+    struct object *object =
+        kept->reading ? find(kept, row->operation.function, row->operation.key) : NULL;
     if (object && object->due) {
         judge(kept, checker, object, row);
     }
+}
+
+/* After a miss the nodes take turns; one that is down leaves its turn to any other. */
+static bool is_to_read(const struct sim_checker *checker, const struct object *object,
+                       uint32_t node)
+{
+    const uint32_t turn = sim_checker_node(checker, object->tries % sim_checker_nodes(checker));
+    return object->due && object->next_ns <= sim_checker_now_ns(checker) &&
+           (object->tries == 0 || node == turn || !sim_checker_state(checker, turn));
 }
 
 uint32_t server_kept_asks(void *state, struct sim_checker *checker, uint32_t node)
 {
     struct kept *kept = state;
     kept->reading = true;
-    if (kept->due_count == 0) {
-        return SIM_NOBODY;
-    }
-    do {
+    for (const struct object *each = kept->objects; each; each = each->next) {
         kept->asked = kept->asked && kept->asked->next ? kept->asked->next : kept->objects;
-    } while (!kept->asked->due);
-    return sim_checker_ask_key(checker, kept->asked->reader, kept->asked->key);
+        if (is_to_read(checker, kept->asked, node)) {
+            return sim_checker_ask_key(checker, kept->asked->reader, kept->asked->key);
+        }
+    }
+    return kept->due_count > 0 ? SIM_ASK_LATER : SIM_NOBODY;
+}
+
+/* Have later writes hidden all that were acknowledged before a node last went down? */
+static bool hides_all(const struct kept *kept, const struct sim_checker *checker)
+{
+    uint64_t down_ns = 0;
+    for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
+        const uint64_t at_ns = sim_checker_down_ns(checker, sim_checker_node(checker, i));
+        down_ns = at_ns > down_ns ? at_ns : down_ns;
+    }
+    bool any = false;
+    for (const struct object *object = kept->objects; object; object = object->next) {
+        for (const struct write *write = object->writes; write; write = write->earlier) {
+            if (write->acked.event != UINT64_MAX && write->acked.at_ns < down_ns) {
+                if (object->reader != SIM_READ || write->value == object->value) {
+                    return false;
+                }
+                any = true;
+            }
+        }
+    }
+    return any;
 }
 
 void server_kept_finish(void *state, struct sim_checker *checker)
 {
-    const struct kept *kept = state;
-    const bool complete = kept->reading && kept->due_count == 0;
+    struct kept *kept = state;
+    for (struct object *object = kept->objects; object; object = object->next) {
+        if (object->due && object->tries > sim_checker_nodes(checker)) {
+            conclude(kept, checker, object); /* There was time for one round only. */
+        }
+    }
+    const bool complete =
+        kept->reading && kept->due_count == 0 && (kept->lost > 0 || !hides_all(kept, checker));
     sim_checker_figure(checker, 0, complete ? kept->lost : SIM_UNMEASURED);
-    for (uint64_t i = 0; complete && i < kept->judged_count; i++) {
-        sim_checker_exercise(checker);
+    for (const struct object *o = kept->objects; complete && o; o = o->next) {
+        if (o->missed.event > 0) {
+            sim_checker_exercise(checker);
+        }
     }
 }

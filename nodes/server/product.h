@@ -86,6 +86,11 @@ struct server_product {
     char wanted[64]; /* The version in the scenario, or "default". */
     char version[64];
     char release_digest[65];
+    /* The next in a list of the other programs that administrators give the group. Each runs on the
+     * nodes whose `setting`, the binary or the version, has its `value`. */
+    struct server_product *upgrade;
+    enum server_setting setting;
+    char *value;
 };
 
 extern const struct sim_node_kind server_kind;

@@ -12,6 +12,7 @@
 #include "sim/world/program.h"
 
 #define LISTEN_NS (30 * SIM_S) /* The server must listen by then, and the adapter must answer. */
+#define EXCUSE_NS (2 * SIM_S)  /* A server may exit this long after a disk error. */
 #define ENVIRONMENT_MAX 64
 #define TERMINATE 15 /* SIGTERM; <signal.h> declares functions that nodes must not use. */
 
@@ -160,6 +161,10 @@ static void boot(struct server *server, struct sim_env *env)
         server_give_up(server, env, "is a real server, which a compiled plan cannot start");
         return;
     }
+    for (const struct server_product *p = server->product->upgrade; p; p = p->upgrade) {
+        server->product =
+            strcmp(sim_setting_text(env, p->setting), p->value) == 0 ? p : server->product;
+    }
     const struct server_description *description = &server->product->description;
     const struct machine_options options = {
         .cpus = (uint32_t)sim_setting(env, SERVER_CPUS),
@@ -242,11 +247,32 @@ static void check_restart(struct server *server, struct sim_env *env)
     }
 }
 
-static void server_ended(struct server *server, struct sim_env *env, const char *how)
+/* A pause, and a wait for the disk, do not use up the time in which a server may stop. */
+static void note_disk_errors(struct server *server, const struct sim_env *env, uint32_t kind)
+{
+    const uint64_t now_ns = sim_monotonic_ns(env);
+    if (machine_disk_failed(server->machine)) {
+        server->excused_ns = now_ns + EXCUSE_NS;
+    } else if ((kind == SIM_EVENT_RESUME || kind == SIM_EVENT_SYNCED) &&
+               server->event_ns < server->excused_ns) {
+        server->excused_ns += now_ns - server->event_ns;
+    }
+    server->event_ns = now_ns;
+}
+
+/* SIGILL, SIGBUS, SIGFPE or SIGSEGV, also as a shell reports them. No program means to end so. */
+static bool is_trap(int status)
+{
+    const int signal = status & 0x7f ? status & 0x7f : (status >> 8) - 128;
+    return signal == 4 || signal == 7 || signal == 8 || signal == 11;
+}
+
+static void server_ended(struct server *server, struct sim_env *env, const char *how, int status)
 {
     const char *line = server->terminating ? "" : server_telling_line(server, env);
     const bool excused =
-        server->terminating || (machine_disk_failed(server->machine) && !server->hit_bug);
+        !is_trap(status) &&
+        (server->terminating || (sim_monotonic_ns(env) < server->excused_ns && !server->hit_bug));
     char text[sizeof server->crash];
     (void)snprintf(text, sizeof text, "the server %s%s%s", how, colon_before(line), line);
     server->over = true;
@@ -297,7 +323,7 @@ static void take_notice(struct server *server, struct sim_env *env,
     } else if (notice->kind == MACHINE_LISTENS) {
         note_listening(server, env, (uint32_t)notice->status);
     } else if (notice->kind == MACHINE_ENDED) {
-        server_ended(server, env, notice->text);
+        server_ended(server, env, notice->text, notice->status);
     } else {
         server_log_line(server, env, notice->text);
     }
@@ -325,6 +351,9 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
                 (event->kind == SIM_EVENT_SYNCED && sim_boots(env) > 1))) {
         await_start(server, env); /* A pause does not count, nor does a slow disk at a restart. */
     }
+    if (server->machine) {
+        note_disk_errors(server, env, event->kind);
+    }
     struct machine_notice notice;
     while (!server->over && machine_next(server->machine, &notice)) {
         take_notice(server, env, &notice);
@@ -346,6 +375,7 @@ static void server_stopped(void *state)
 static const struct sim_check_kind checks[] = {
     {.name = "no_lost_writes",
      .summary = "After healing, a read of each key finds every acknowledged write, or a later one.",
+     .retires_keys = true,
      .state_bytes = SERVER_KEPT_BYTES,
      .observed = server_kept_observed,
      .ended = server_kept_ended,
@@ -355,6 +385,7 @@ static const struct sim_check_kind checks[] = {
      .figure_count = 1},
     {.name = "starts_again",
      .summary = "After a restart, a server recovers its data and works again.",
+     .quotes = true,
      .observed = server_starts_observed,
      .asks = server_starts_asks,
      .finish = server_starts_finish},

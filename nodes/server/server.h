@@ -33,7 +33,9 @@ struct server {
     bool over; /* The node exits after this event. */
     char fatal_line[SERVER_LINE_BYTES];
     uint64_t fatal_ns;
-    bool hit_bug; /* A log line has said so. */
+    uint64_t event_ns;   /* Of the event before this one. */
+    uint64_t excused_ns; /* Until then, a disk error explains an exit. */
+    bool hit_bug;        /* A log line has said so. */
     char last_line[SERVER_LINE_BYTES];
     char adapter_line[SERVER_LINE_BYTES]; /* The last one of its standard error. */
     char crash[2 * SERVER_LINE_BYTES];    /* How the server crashed; "" if it has not. */

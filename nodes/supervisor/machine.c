@@ -285,9 +285,11 @@ const char *machine_half_line(struct machine *machine, uint32_t program)
     return line->end > 0 ? (const char *)line->data : NULL;
 }
 
-bool machine_disk_failed(const struct machine *machine)
+bool machine_disk_failed(struct machine *machine)
 {
-    return machine->disk->failed;
+    const bool failed = machine->disk->failed || machine->disk->corrupted;
+    machine->disk->failed = false;
+    return failed;
 }
 
 const char *machine_debug(const char *node)

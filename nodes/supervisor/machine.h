@@ -82,8 +82,9 @@ bool machine_is_syncing(const struct machine *machine);
 /* The unfinished line of a program's standard output; NULL if there is none. */
 const char *machine_half_line(struct machine *machine, uint32_t program);
 
-/* Has a call failed because of a disk fault (EIO, ENOSPC) since the boot? */
-bool machine_disk_failed(const struct machine *machine);
+/* Has a call failed because of a disk fault (EIO, ENOSPC) since this was last asked? Always true
+ * after a boot that damaged a file, which a program may read at any time. */
+bool machine_disk_failed(struct machine *machine);
 
 /* Hand the first program of the node with that name to gdb (debugger.h), and return when gdb
  * continues. Returns NULL, or why it cannot, as the rest of a sentence about the node. */

@@ -93,7 +93,7 @@ const char *machine_half_line(struct machine *machine, uint32_t program)
     return NULL;
 }
 
-bool machine_disk_failed(const struct machine *machine)
+bool machine_disk_failed(struct machine *machine)
 {
     return false;
 }

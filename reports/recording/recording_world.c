@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "scenarios/src/run/outcome.h"
+
 static void add_checks(const struct sim_world *world, struct recording_check *checks)
 {
     const struct sim_plan *plan = sim_world_plan(world);
@@ -15,6 +17,7 @@ static void add_checks(const struct sim_world *world, struct recording_check *ch
                                              .at_ns = state->at_ns,
                                              .event = state->violated ? state->event : 0,
                                              .detail = state->detail};
+        checks[i].check.expected = outcome_expected(world, c);
     }
 }
 

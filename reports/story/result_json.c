@@ -73,7 +73,7 @@ static cJSON *checks_json(const struct sim_world *world)
         (void)cJSON_AddStringToObject(row, "name", sim_check_name(plan, c->group, c->check).text);
         (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(state->verdict));
         result_json_text(row, "expected", sim_expected_name(c->expected));
-        (void)cJSON_AddBoolToObject(row, "met", outcome_check_met(c->expected, state->verdict));
+        (void)cJSON_AddBoolToObject(row, "met", outcome_is_met(world, c));
         result_json_u64(row, "exercised", state->exercised);
         (void)cJSON_AddStringToObject(row, "detail", state->detail);
         result_json_nodes(row, plan, state);

@@ -317,7 +317,6 @@ void story_headline(const struct sim_world *world, void *stream)
         fprintf(stream, "%s median latency was " BOLD("%s") ", and the max %s.\n",
                 slow       ? "Operations were slow: the"
                 : observed ? "There was no outage; the"
-                : m.acked  ? "Only the final checks sent operations; the"
                            : "No write asked for an acknowledgement; the",
                 story_time(m.latency_p50_ns, text[0]), story_time(m.latency_max_ns, text[1]));
     }

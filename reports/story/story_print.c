@@ -56,11 +56,12 @@ void story_detail(const char *detail, void *stream)
     fprintf(stream, "%s\n", detail);
 }
 
-static void print_verdict(const struct sim_plan *plan, const struct sim_plan_check *c,
+static void print_verdict(const struct sim_world *world, const struct sim_plan_check *c,
                           const struct sim_check_state *state, int width, void *stream)
 {
+    const struct sim_plan *plan = sim_world_plan(world);
     char when[32];
-    const bool met = outcome_check_met(c->expected, state->verdict);
+    const bool met = outcome_is_met(world, c);
     const bool limit = sim_check_is_bound(c->check);
     const char *expected =
         *sim_expected_name(c->expected) ? sim_expected_name(c->expected) : "holds";
@@ -74,6 +75,8 @@ static void print_verdict(const struct sim_plan *plan, const struct sim_plan_che
     } else if (c->expected != SIM_EXPECT_NOTHING && !limit) {
         fputs(c->expected == SIM_EXPECT_SOMETIMES ? "expected in some seeds; " : "as expected; ",
               stream);
+    } else if (outcome_expected(world, c) != c->expected) {
+        fputs("accepted, see below; ", stream);
     }
     if (limit) {
         fprintf(stream, "%s\n", state->detail);
@@ -103,30 +106,18 @@ static bool is_ordinary(const struct sim_plan_check *c, const struct sim_check_s
            (state->verdict == SIM_HOLDS || state->verdict == SIM_VACUOUS);
 }
 
-/* Unmet expectations come first, then other findings, then the rest. */
-static uint32_t rank_of(const struct sim_plan_check *c, const struct sim_check_state *state)
+/* Unmet expectations come first, then expected findings, accepted ones, and the rest. */
+static uint32_t rank_of(const struct sim_world *world, const struct sim_plan_check *c,
+                        const struct sim_check_state *state)
 {
-    return !outcome_check_met(c->expected, state->verdict) ? 0
-           : outcome_is_finding(state->verdict)            ? 1
-                                                           : 2;
+    return !outcome_is_met(world, c)             ? 0
+           : !outcome_is_finding(state->verdict) ? 3
+           : c->by_default                       ? 2
+                                                 : 1;
 }
 
-/* Has the run both an expected violation, and one of a check without an expectation? */
-static bool has_side_effects(const struct sim_world *world)
-{
-    const struct sim_plan *plan = sim_world_plan(world);
-    bool expected = false;
-    bool unexpected = false;
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        const uint32_t verdict = sim_world_check(world, c->group, c->check)->verdict;
-        expected |= outcome_is_finding(verdict) && verdict == c->expected;
-        unexpected |= outcome_is_finding(verdict) && c->expected == SIM_EXPECT_NOTHING;
-    }
-    return expected && unexpected;
-}
-
-static void print_verdicts(const struct sim_world *world, bool verbose, void *stream)
+static void print_verdicts(const struct sim_world *world, bool verbose, bool conclusive,
+                           void *stream)
 {
     const struct sim_plan *plan = sim_world_plan(world);
     const int width = widest_name(plan);
@@ -135,17 +126,19 @@ static void print_verdicts(const struct sim_world *world, bool verbose, void *st
     uint32_t unknown = 0;
     uint32_t holding = 0;
     uint32_t shown = 0;
-    for (uint32_t i = 0; i < 3 * plan->check_count; i++) {
+    bool accepted = false;
+    for (uint32_t i = 0; i < 4 * plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i % plan->check_count];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        if (rank_of(c, state) != i / plan->check_count) {
+        if (rank_of(world, c, state) != i / plan->check_count) {
             continue;
         }
+        accepted |= outcome_expected(world, c) != c->expected;
         if (state->verdict == SIM_UNKNOWN && reason && strcmp(reason, state->detail) == 0) {
             unknown++;
         } else if (verbose || !is_ordinary(c, state)) {
             reason = state->verdict == SIM_UNKNOWN ? state->detail : reason;
-            print_verdict(plan, c, state, width, stream);
+            print_verdict(world, c, state, width, stream);
             shown++;
         } else {
             holding += state->verdict == SIM_HOLDS;
@@ -156,8 +149,9 @@ static void print_verdicts(const struct sim_world *world, bool verbose, void *st
                 SIM_PLURAL(unknown));
     }
     if (holding > 0) {
-        fprintf(stream, "  %sholds%s        %" PRIu32 " %scheck%s\n", COLOUR_GREEN, COLOUR_OFF,
-                holding, shown ? "other " : "", SIM_PLURAL(holding));
+        fprintf(stream, "  %s%-11s%s  %" PRIu32 " %scheck%s\n", conclusive ? COLOUR_GREEN : "",
+                conclusive ? "holds" : "no finding", COLOUR_OFF, holding, shown ? "other " : "",
+                SIM_PLURAL(holding));
     }
     bool listed = false;
     for (uint32_t i = 0; !verbose && i < plan->check_count; i++) {
@@ -170,8 +164,11 @@ static void print_verdicts(const struct sim_world *world, bool verbose, void *st
         }
     }
     fputs(listed ? "\n" : "", stream);
-    if (has_side_effects(world)) {
-        fputs("  To accept effects of the expected violation, add them to \"expect\".\n", stream);
+    if (accepted) {
+        fputs(
+            "  An accepted violation goes with what the scenario expects. To make it fail the run, "
+            "expect that check to hold.\n",
+            stream);
     }
     const uint32_t off = outcome_checks_off(plan, NULL, NULL);
     if (off > 0) {
@@ -428,12 +425,12 @@ static void print_notes(const struct sim_world *world, const struct sim_metrics 
 }
 
 void story_print(const struct story *story, const struct sim_world *world, bool verbose,
-                 void *stream)
+                 bool conclusive, void *stream)
 {
     char text[32];
     struct sim_metrics metrics;
     sim_world_metrics(world, &metrics);
-    print_verdicts(world, verbose, stream);
+    print_verdicts(world, verbose, conclusive, stream);
     print_notes(world, &metrics, stream);
     fputs("\n", stream);
     print_lines(story, world, verbose, stream);

@@ -66,6 +66,9 @@ struct scenario {
  * the scenario is checked, e.g. "nodes[0].config.pre_vote=true" or "duration=10s". The value of an
  * ignored password is overwritten, so such a string must be writable. */
 
+/* Does a `set` change this key of a group of nodes, or something within it? */
+bool scenario_sets_nodes(const char *set, const char *key);
+
 /* May scenarios start the code that they name, such as plug-ins? Only when the command line says
  * --trust: a scenario may come from a stranger. */
 extern bool scenario_trusted;

@@ -140,6 +140,7 @@ uint32_t sim_checker_ask_key(struct sim_checker *checker, uint32_t function, uin
 {
     checker->checks->world->asked_function = function;
     checker->checks->world->asked_key = key;
+    checker->checks->world->asks_keys = true;
     return function;
 }
 
@@ -157,6 +158,7 @@ static void ask(struct sim_checks *checks, uint32_t node, uint32_t function)
 bool sim_checkers_ask(struct sim_world *world)
 {
     bool any = false;
+    world->asks_keys = false;
     for (uint32_t g = 0; g < world->plan->group_count; g++) {
         struct sim_checks *checks = &world->checks[g];
         for (uint32_t i = 0; i < checks->group.node_count; i++) {
@@ -279,7 +281,12 @@ struct sim_moment sim_checker_moment(const struct sim_checker *checker)
 void sim_checker_figure(struct sim_checker *checker, uint32_t figure, uint64_t value)
 {
     assert(figure < checker->kind->figure_count);
-    checker->figures[figure] = value;
+    /* A count does not tell whose operations caused it, so it stops at a check's first one. */
+    const struct sim_checks *checks = checker->checks;
+    if (!checks->world->checks_have_asked || checks->finished ||
+        checker->kind->figures[figure].is_time) {
+        checker->figures[figure] = value;
+    }
 }
 
 void sim_checker_part(struct sim_checker *checker, const char *breakdown, const char *part,

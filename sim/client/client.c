@@ -38,6 +38,7 @@ static bool workload_init(struct sim_world *world, uint32_t index)
         sim_workload_uses(workload, SIM_OBJECT_SET)) {
         state->appends = sim_world_alloc(world, workload->key_count * sizeof *state->appends);
     }
+    sim_registers_init(world, workload);
     if (!state->known || !state->wall_ns || world->out_of_memory) {
         return false;
     }
@@ -172,9 +173,11 @@ uint64_t sim_clients_do(struct sim_world *world, uint32_t server, uint32_t funct
 uint64_t sim_inspect_backlog_ns(const struct sim_world *world, uint32_t workload, size_t place)
 {
     const struct sim_workload_state *state = world->workloads ? &world->workloads[workload] : NULL;
-    return state && place < state->due_count
-               ? state->due_ns[(state->due_first + place) & (state->due_capacity - 1)]
-               : SIM_NEVER;
+    const uint64_t due_ns =
+        state && place < state->due_count
+            ? state->due_ns[(state->due_first + place) & (state->due_capacity - 1)]
+            : SIM_NEVER;
+    return due_ns < world->plan->duration_ns ? due_ns : SIM_NEVER; /* Later ones are a check's. */
 }
 
 /* Operations that wait for a session have not been drawn yet, so they count as writes and reads in
@@ -186,8 +189,9 @@ static void count_unstarted(struct sim_world *world, uint32_t index)
     struct sim_asker asker = {workload->first_client, workload->target_group, false};
     const uint64_t overdue_ns = sim_client_service_overdue_ns(world, asker, workload->timeout_ns);
     uint64_t count = 0;
-    for (size_t i = 0; i < state->due_count; i++) {
-        count += world->now_ns - sim_inspect_backlog_ns(world, index, i) >= overdue_ns;
+    for (uint64_t i = 0, due_ns; (due_ns = sim_inspect_backlog_ns(world, index, i)) != SIM_NEVER;
+         i++) {
+        count += world->now_ns - due_ns >= overdue_ns;
     }
     if (count > 0) {
         const uint64_t writes =
@@ -206,10 +210,12 @@ static void cut_short(struct sim_world *world, struct sim_client *client)
     const uint64_t timeout_ns = sim_client_workload(world, client)->timeout_ns;
     const bool overdue =
         world->now_ns - row->invoke_ns >= sim_client_service_overdue_ns(world, asker, timeout_ns);
-    sim_client_service_ended(world, asker, overdue ? SIM_ENDED_UNANSWERED : SIM_ENDED_FORGOTTEN, 0,
-                             0);
+    if (client->measured) {
+        sim_client_service_ended(world, asker, overdue ? SIM_ENDED_UNANSWERED : SIM_ENDED_FORGOTTEN,
+                                 0, 0);
+        world->metrics.operations_info++;
+    }
     row->outcome = SIM_OUTCOME_INFO;
-    world->metrics.operations_info++;
     client->open = false;
 }
 

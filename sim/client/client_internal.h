@@ -6,6 +6,7 @@
  *     client_waits.c      which waits of clients are outages
  *     client_service.c    outages as clients see them, by group and zone
  *     client_stale.c      reads that returned an old value
+ *     registers.c         new keys for registers, so that no write hides a loss
  *     row.c               the beginning and the end of an operation in the history
  *     history_discard.c   old rows that nothing needs
  *     call.c              operations that nodes request from other groups
@@ -38,6 +39,7 @@ struct sim_client {
     bool in_doubt;       /* Some attempt timed out, so it may have taken effect. */
     bool stopped;        /* A closed loop that has ended. */
     bool demanded;       /* Its next operation is a demanded write, which begins at once. */
+    bool measured;       /* The open operation is the scenario's, and not a check's own. */
     uint32_t generation; /* Of its pending event: an older one is void. */
     size_t row;          /* Of the open operation in the history. */
     uint64_t sequence;
@@ -66,10 +68,11 @@ struct sim_workload_state {
 
 /* What clients of a group have seen of its writes. */
 struct sim_writes {
-    bool progressed;      /* A write begun since progress is demanded was acknowledged. */
-    size_t demanded;      /* The last demanded write: its row in the history, plus 1. */
-    uint64_t queue_begin; /* Its server's commit index when it began, */
-    uint64_t queue_end;   /* and last log index: the write's entry comes after it. */
+    bool progressed;                /* A write begun since progress is demanded was acknowledged. */
+    size_t demanded;                /* The last demanded write: its row in the history, plus 1. */
+    uint64_t queue_begin;           /* Its server's commit index when it began, */
+    uint64_t queue_end;             /* and last log index: the write's entry comes after it. */
+    struct sim_register *registers; /* By key - 1; NULL if their keys stay. */
 };
 
 static inline struct sim_client *sim_client_of(struct sim_world *world, uint32_t node)
@@ -137,8 +140,21 @@ void sim_client_due(struct sim_world *world, uint32_t node);
 /* A session's operation has ended: schedule or begin its next one. */
 void sim_client_become_idle(struct sim_world *world, uint32_t node);
 
+/* ---- registers.c ------------------------------------------------------------------------- */
+
+void sim_registers_init(struct sim_world *world, const struct sim_workload *workload);
+/* Give the registers of a drawn operation their present keys. */
+void sim_registers_choose(struct sim_world *world, const struct sim_client *client,
+                          struct sim_operation *operation);
+/* A read or write of a register has succeeded. False if a new key has replaced its own. */
+bool sim_registers_note(struct sim_world *world, const struct sim_workload *workload,
+                        const struct sim_part *part);
+
 /* ---- row.c ------------------------------------------------------------------------------- */
 
+/* Measures count the operations of the scenario: those that are due within its duration, and the
+ * steps of its scripts. Checks begin all others. */
+bool sim_row_is_measured(const struct sim_world *world, const struct sim_history_row *row);
 /* Add an operation to the history. Returns its index; SIZE_MAX if the world is full. */
 size_t sim_row_begin(struct sim_world *world, const struct sim_history_row *row);
 /* End an operation. `response` is NULL if it ended without one. False if the world is full. */

@@ -56,6 +56,7 @@ static void compose(struct sim_world *world, struct sim_client *client,
     sim_request_compose(sim_client_workload(world, client),
                         sim_operation_type(sim_client_kind(world, client), operation->function),
                         &client->rng, world->workloads[client->workload].appends, operation);
+    sim_registers_choose(world, client, operation);
 }
 
 /* The next step of a session's script; NULL if there is no script, or no step is left. */
@@ -93,6 +94,20 @@ static void follow(const struct sim_world *world, struct sim_client *client,
     client->step++;
 }
 
+static void count_begin(struct sim_world *world, const struct sim_client *client,
+                        struct sim_asker asker)
+{
+    struct sim_workload_state *state = &world->workloads[client->workload];
+    world->metrics.operations++;
+    sim_client_service_asked(
+        world, asker,
+        (struct sim_demand){.count = 1,
+                            .timeout_ns = sim_client_workload(world, client)->timeout_ns,
+                            .first =
+                                state->started[asker.reads]++ == 0 && !state->started[!asker.reads],
+                            .mixed = state->mixed});
+}
+
 /* Begin an operation that was due at `due_ns`. */
 static void begin(struct sim_world *world, uint32_t node, uint64_t due_ns,
                   const struct sim_operation *operation)
@@ -111,16 +126,11 @@ static void begin(struct sim_world *world, uint32_t node, uint64_t due_ns,
     client->open = true;
     client->in_doubt = false;
     client->row = place;
-    world->metrics.operations++;
-    struct sim_workload_state *state = &world->workloads[client->workload];
-    const struct sim_asker asker = sim_row_asker(world, &row);
-    sim_client_service_asked(
-        world, asker,
-        (struct sim_demand){.count = 1,
-                            .timeout_ns = sim_client_workload(world, client)->timeout_ns,
-                            .first =
-                                state->started[asker.reads]++ == 0 && !state->started[!asker.reads],
-                            .mixed = state->mixed});
+    client->measured = sim_row_is_measured(world, &row);
+    world->checks_have_asked |= !client->measured;
+    if (client->measured) {
+        count_begin(world, client, sim_row_asker(world, &row));
+    }
     if (sim_client_kind(world, client)->session_tokens) {
         sim_client_stamp(world, node);
     }

@@ -45,7 +45,7 @@ void sim_client_attempt(struct sim_world *world, uint32_t node)
     const uint32_t server = server_of(world, client);
     client->waiting = true;
     row->attempts++;
-    world->metrics.attempts++;
+    world->metrics.attempts += client->measured;
     sim_world_record(world, SIM_REC_ATTEMPT, node, server, row->operation.function, 0,
                      client->sequence, row->attempts);
     uint8_t bytes[SIM_REQUEST_BYTES_MAX];
@@ -62,18 +62,18 @@ void sim_client_attempt(struct sim_world *world, uint32_t node)
 /* Count writes whose server's wall clock showed an earlier time than that of the write before:
  * ordering writes by these clocks would be wrong. */
 static void note_clock(struct sim_world *world, struct sim_workload_state *state,
-                       const struct sim_history_row *row)
+                       const struct sim_history_row *row, size_t slot)
 {
     if (row->operation.function != SIM_WRITE && row->operation.function != SIM_CAS) {
         return;
     }
     const uint64_t wall_ns = sim_clock_wall_ns(&world->nodes[row->server].clock, world->now_ns);
-    uint64_t *last = &state->wall_ns[row->operation.key - 1];
+    uint64_t *last = &state->wall_ns[slot];
     world->metrics.clock_inversions += wall_ns < *last;
     *last = wall_ns;
 }
 
-/* The index of a key in the workload's arrays. Keys of lists that replace full ones are larger than
+/* The index of a key in the workload's arrays. Keys that replace others are larger than
  * key_count. */
 static size_t slot_of(const struct sim_workload *workload, uint64_t key)
 {
@@ -81,14 +81,15 @@ static size_t slot_of(const struct sim_workload *workload, uint64_t key)
 }
 
 /* Remember the values of registers that a successful operation read or wrote. */
-static void note_known(const struct sim_workload *workload, struct sim_workload_state *state,
-                       const struct sim_history_row *row)
+static void note_known(struct sim_world *world, const struct sim_workload *workload,
+                       struct sim_workload_state *state, const struct sim_history_row *row)
 {
     struct sim_part part;
     for (uint32_t i = 0; sim_operation_part(&row->operation, i, &part); i++) {
         uint32_t count;
         const uint64_t *read = sim_history_read(row, i, &count);
-        if (sim_function_object(part.function) == SIM_OBJECT_REGISTER) {
+        if (sim_function_object(part.function) == SIM_OBJECT_REGISTER &&
+            sim_registers_note(world, workload, &part)) {
             state->known[slot_of(workload, part.key)] = read ? *read : part.value;
         }
     }
@@ -145,20 +146,25 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
     const enum sim_ending ending = outcome == SIM_OUTCOME_OK ? SIM_ENDED_OK
                                    : rejected                ? SIM_ENDED_REJECTED
                                                              : SIM_ENDED_UNANSWERED;
-    sim_client_service_ended(world, sim_row_asker(world, row), ending, world->now_ns - row->due_ns,
-                             world->now_ns - row->invoke_ns);
+    if (client->measured) {
+        sim_client_service_ended(world, sim_row_asker(world, row), ending,
+                                 world->now_ns - row->due_ns, world->now_ns - row->invoke_ns);
+    }
     switch (outcome) {
     case SIM_OUTCOME_OK:
-        world->metrics.operations_ok++;
+        world->metrics.operations_ok += client->measured;
         note_position(world, client, row);
-        note_known(sim_client_workload(world, client), state, row);
+        note_known(world, sim_client_workload(world, client), state, row);
         if (!sim_row_reads(world, row) || is_demanded(world, client)) {
             note_progress(world, row);
-            note_clock(world, state, row);
+        }
+        if (client->measured) {
+            note_clock(world, state, row,
+                       slot_of(sim_client_workload(world, client), row->operation.key));
         }
         break;
     case SIM_OUTCOME_FAIL:
-        world->metrics.operations_failed++;
+        world->metrics.operations_failed += client->measured;
         if (rejected &&
             (row->operation.function >= SIM_FUNCTION_OWN || is_demanded(world, client))) {
             /* A rejection also shows that the service works: "sold out", or a lock that is held. */
@@ -166,7 +172,7 @@ static void finish(struct sim_world *world, uint32_t node, enum sim_outcome outc
         }
         break;
     default:
-        world->metrics.operations_info++;
+        world->metrics.operations_info += client->measured;
     }
     sim_client_become_idle(world, node);
 }
@@ -266,7 +272,8 @@ void sim_clients_response(struct sim_world *world, uint32_t node, const struct s
         }
         break;
     case SIM_ANSWER_FAILED:
-        world->metrics.cas_mismatches += world->history[client->row].operation.function == SIM_CAS;
+        world->metrics.cas_mismatches +=
+            client->measured && world->history[client->row].operation.function == SIM_CAS;
         finish(world, node, SIM_OUTCOME_FAIL, m->from, &response);
         break;
     case SIM_ANSWER_NOT_LEADER:

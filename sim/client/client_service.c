@@ -15,7 +15,7 @@ struct tally {           /* Of writes, or of reads. */
     uint64_t acked;
     uint64_t sent;
     uint64_t unstarted;
-    bool in_duration; /* An operation began before the final checks. */
+    bool asked;
     uint64_t outages; /* These three are set at the end of the run. */
     uint64_t outage_ns;
     uint64_t outage_max_ns;
@@ -142,14 +142,11 @@ void sim_client_service_asked(struct sim_world *world, struct sim_asker asker,
     for (size_t i = 0; i < wait_count; i++) {
         struct sim_wait *wait = waits[i];
         wait->mixed |= demand.mixed;
-        wait->tallies[asker.reads].in_duration |= world->phase == 0;
+        wait->tallies[asker.reads].asked = true;
         for (uint32_t kind = asker.reads; kind < KINDS; kind = kind == ANY ? KINDS : ANY) {
-            struct sim_waits *w = &wait->waits[kind];
-            /* Clients that have stopped start again when progress is demanded. */
-            const bool afresh =
-                demand.first || (world->phase > 0 && w->last_end_ns < world->plan->duration_ns);
             note(world, wait, kind,
-                 sim_waits_ask(w, clock, demand.count, demand.timeout_ns, afresh));
+                 sim_waits_ask(&wait->waits[kind], clock, demand.count, demand.timeout_ns,
+                               demand.first));
         }
     }
 }
@@ -343,6 +340,31 @@ struct sim_unserved sim_world_unserved(const struct sim_world *world)
     return unserved;
 }
 
+/* A write that was never acknowledged has taken effect all the same if a read has seen it. */
+static bool has_read_a_value(const struct sim_world *world, uint32_t group)
+{
+    for (size_t i = 0; i < world->history_count; i++) {
+        const struct sim_history_row *row = &world->history[i];
+        if (row->group == group && row->outcome == SIM_OUTCOME_OK && row->result != 0 &&
+            sim_row_reads(world, row) && sim_row_is_measured(world, row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum sim_answers sim_world_answers(const struct sim_world *world, uint32_t group, bool reads)
+{
+    const struct sim_wait *wait = &world->waits[group];
+    if (wait->tallies[reads].answered > 0) {
+        return SIM_ANSWERED;
+    }
+    if (!wait->tallies[reads].asked) {
+        return SIM_UNASKED;
+    }
+    return !reads && has_read_a_value(world, group) ? SIM_ANSWERED : SIM_UNANSWERED;
+}
+
 /* The waits of a place together. Outages are those of the group that did worst. */
 struct totals {
     bool observed;
@@ -385,10 +407,8 @@ static void add(const struct sim_world *world, struct totals *t, const struct si
         sim_histogram_merge(&t->latency, tally->latency);
     }
     t->acked += tally->acked;
-    /* Writes that ask for no acknowledgement can show a failure, but not that there was none. The
-     * same holds for the operations of the final checks, which come after all faults have ended. */
-    if ((tally->answered == tally->sent || !tally->in_duration) &&
-        tally->unanswered + tally->outages == 0) {
+    /* Writes that ask for no acknowledgement can show a failure, but not that there was none. */
+    if (tally->answered == tally->sent && tally->unanswered + tally->outages == 0) {
         return;
     }
     const uint64_t available_ppm = availability_ppm(world, wait, kind);

@@ -256,7 +256,7 @@ static bool visit(struct stale *s, uint32_t number, struct staleness *worst)
         }
         uint32_t count;
         const uint64_t *words = sim_history_read(row, i, &count);
-        if (!words || number < s->world->history_judged ||
+        if (!words || number < s->world->history_judged || !sim_row_is_measured(s->world, row) ||
             may_be_removed(s, row->group, &part, words)) {
             continue;
         }

@@ -1,6 +1,17 @@
 /* The beginning and the end of an operation in the history, for clients and for nodes that call. */
 #include "sim/client/client_internal.h"
 
+bool sim_row_is_measured(const struct sim_world *world, const struct sim_history_row *row)
+{
+    const struct sim_plan *plan = world->plan;
+    bool measured = row->due_ns < plan->duration_ns || world->phase == 0;
+    for (uint32_t i = 0; !measured && i < plan->script_count; i++) {
+        const struct sim_script_step *step = &plan->script[i];
+        measured = step->client == row->operation.client && step->at_ns == row->due_ns;
+    }
+    return measured;
+}
+
 size_t sim_row_begin(struct sim_world *world, const struct sim_history_row *draft)
 {
     const struct sim_operation *o = &draft->operation;

@@ -314,10 +314,40 @@ static void disconnect(struct sim_world *world, uint32_t node)
 
 /* ---- The table ---- */
 
+/* A real server reads all its settings when it starts, and any other program its texts. */
+static bool is_read_at_start(const struct sim_node_kind *kind, uint32_t setting)
+{
+    return kind->product || (kind->stopped && kind->settings[setting].type == SIM_SETTING_TEXT);
+}
+
+void sim_faults_booted(struct sim_world *world, uint32_t node)
+{
+    const struct sim_activation *a = NULL;
+    while ((a = next_of(world, a, SIM_FAULT_ADMIN_SET, node))) {
+        const struct sim_fault *f = sim_activation_fault(world, a);
+        if (world->nodes[node].settings[f->index].low == f->value.low) {
+            sim_fault_note(world, a->fault, SIM_STRUCK);
+        }
+    }
+}
+
+static enum sim_miss miss_of(const struct sim_env *env, const struct sim_fault *f)
+{
+    if (f->kind == SIM_FAULT_ADMIN_SET) {
+        return !accepts(env, f)                        ? SIM_MISS_REFUSED
+               : is_read_at_start(env->kind, f->index) ? SIM_MISS_RESTART
+                                                       : SIM_STRUCK;
+    }
+    const bool needs_process =
+        f->kind == SIM_FAULT_PAUSE || f->kind == SIM_FAULT_COMMAND || f->kind == SIM_FAULT_STARVE;
+    return needs_process && !env->up ? SIM_MISS_DOWN : SIM_STRUCK;
+}
+
 static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t node,
                      struct sim_rng *rng)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
+    sim_fault_note(world, a->fault, miss_of(&world->nodes[node], f));
     switch ((enum sim_fault_kind)f->kind) {
     case SIM_FAULT_CRASH:
     case SIM_FAULT_WIPE:

@@ -205,6 +205,7 @@ static bool resolve(struct sim_world *world, struct sim_activation *a, struct si
 static void record(struct sim_world *world, const struct sim_activation *a, bool on)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
+    world->fault_turns++;
     world->metrics.faults_of_kind[f->kind] += on;
     if (on && world->metrics.faults++ == 0) {
         world->metrics.first_fault_ns = world->now_ns;
@@ -257,11 +258,33 @@ static void heal(struct sim_world *world)
     }
 }
 
+void sim_fault_note(struct sim_world *world, uint32_t fault, enum sim_miss miss)
+{
+    struct sim_fault_run *run = &world->fault_runs[fault];
+    run->miss = miss < run->miss ? (uint8_t)miss : run->miss;
+}
+
+enum sim_miss sim_world_fault_miss(const struct sim_world *world, uint32_t fault)
+{
+    const struct sim_fault_run *run = &world->fault_runs[fault];
+    const uint32_t kind = world->faults[fault].kind;
+    if (run->begun == 0) {
+        return run->tie != SIM_TIE_IDLE ? SIM_MISS_CALL
+               : run->armed             ? SIM_MISS_CONDITION
+                                        : SIM_MISS_TIME;
+    }
+    const bool has_targets =
+        kind != SIM_FAULT_SCALE && kind != SIM_FAULT_RESEED && kind != SIM_FAULT_HEAL;
+    return has_targets ? run->miss : SIM_STRUCK;
+}
+
 void sim_fault_begin(struct sim_world *world, uint32_t fault)
 {
     struct sim_fault_run *run = &world->fault_runs[fault];
     const struct sim_fault *f = &world->faults[fault];
-    run->begun++;
+    if (run->begun++ == 0) {
+        run->miss = SIM_MISS_TARGET;
+    }
     if (f->every_ns > 0 && (f->times == 0 || run->begun < f->times)) {
         arm(world, fault, sim_add_sat(world->now_ns, f->every_ns));
     }

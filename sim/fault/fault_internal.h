@@ -80,6 +80,7 @@ struct sim_fault_run {
     bool armed;              /* Its time has come, and it waits for its condition. */
     bool met;                /* The condition was met, and its begin is pending. */
     uint8_t tie;             /* enum sim_tie_state */
+    uint8_t miss;            /* enum sim_miss, once it has begun: the least of all its targets. */
     uint32_t skipped;        /* Matching calls since it waits. */
     uint32_t caller;         /* The node that made the call, */
     char file[SIM_NAME_MAX]; /* and the name of its file; "": none. */
@@ -120,6 +121,8 @@ static inline bool sim_is_healed(const struct sim_world *world, uint32_t node)
 /* ---- fault.c ----------------------------------------------------------------------------- */
 
 void sim_fault_begin(struct sim_world *world, uint32_t fault);
+/* Note what a fault did to one target. */
+void sim_fault_note(struct sim_world *world, uint32_t fault, enum sim_miss miss);
 /* Does this activation change the link between two nodes? */
 bool sim_activation_touches(const struct sim_world *world, const struct sim_activation *a,
                             uint32_t from, uint32_t to);

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "sim/base/text.h"
 #include "sim/fault/fault_internal.h"
 #include "sim/world/program.h"
 
@@ -118,20 +117,6 @@ void sim_faults_strike(struct sim_world *world)
             if (world->fault_runs[i].tie == SIM_TIE_DUE && !sim_schedule_of(world)->settled) {
                 strike(world, i);
             }
-        }
-    }
-}
-
-void sim_faults_finish(struct sim_world *world)
-{
-    for (uint32_t i = 0; i < world->fault_count; i++) {
-        const struct sim_fault *f = &world->faults[i];
-        if (f->tie.present && world->fault_runs[i].begun == 0) {
-            sim_note(&world->nodes[0],
-                     "Fault %" PRIu32 " (%s %s %s%s%s) never struck: its nodes did not make that "
-                     "call in time.",
-                     i + 1, sim_fault_kind_name(f->kind), f->tie.after ? "after" : "before",
-                     sim_call_names[f->tie.call], f->tie.file[0] ? " of " : "", f->tie.file);
         }
     }
 }

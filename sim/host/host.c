@@ -317,6 +317,7 @@ void sim_host_boot(struct sim_world *world, uint32_t node)
     if (env->plan->host.clock.sync_interval_ns) {
         sim_world_push(world, world->now_ns, SIM_PEND_CLOCK, node, env->incarnation, 0);
     }
+    sim_faults_booted(world, node);
     (void)sim_at_call(env, SIM_CALL_START, false, NULL);
     sim_host_receive(world, env, SIM_PEND_BOOT, 0, 0);
 }

@@ -1,5 +1,6 @@
 /* The values of measures: counters kept by the parts of the world, and figures of checks. */
 #include "sim/client/client_internal.h"
+#include "sim/world/inspect.h"
 #include "sim/world/world_internal.h"
 
 /* The facts "term" and "commit", found by name at any place in the kind's table. */
@@ -106,7 +107,9 @@ void sim_world_metrics(const struct sim_world *world, struct sim_metrics *metric
         }
     }
     for (uint32_t i = 0; i < world->plan->workload_count; i++) {
-        metrics->operations_waiting += world->workloads[i].due_count;
+        for (size_t k = 0; sim_inspect_backlog_ns(world, i, k) != SIM_NEVER; k++) {
+            metrics->operations_waiting++;
+        }
     }
     metrics->messages_per_operation_milli = per_operation(metrics, 1000 * metrics->messages_sent);
     metrics->bytes_per_operation = per_operation(metrics, metrics->bytes_sent);

@@ -116,7 +116,8 @@ enum sim_status sim_fate_init(struct sim_world *world)
     for (uint32_t i = 0; world->fates && i < plan->fate_count; i++) {
         world->fates[i] = &plan->fates[i];
     }
-    if (!world->fates) {
+    world->fates_applied = sim_world_alloc(world, plan->fate_count * sizeof *world->fates_applied);
+    if (!world->fates || !world->fates_applied) {
         return SIM_ENOMEM;
     }
     sim_sort(world->fates, plan->fate_count, sizeof *world->fates, compare_places);
@@ -145,6 +146,11 @@ bool sim_fate_is_overridden(const struct sim_world *world, uint32_t from, uint32
         find_override(world, &(struct sim_fate_override){.from = from, .to = to});
     return place < world->plan->fate_count && world->fates[place]->from == from &&
            world->fates[place]->to == to;
+}
+
+bool sim_world_fate_applied(const struct sim_world *world, uint32_t fate)
+{
+    return world->fates_applied[fate];
 }
 
 static void apply_override(const struct sim_fate_override *o, bool stream, struct sim_fate *fate)
@@ -213,6 +219,7 @@ static void override_fate(struct sim_world *world, struct sim_link *link, uint32
             return;
         }
         apply_override(next, stream, fate);
+        world->fates_applied[next - world->plan->fates] = true;
         places[which]++;
     }
 }

@@ -206,6 +206,18 @@ static uint32_t find(const struct sim_plan *plan, uint32_t group, const char *na
     return SIM_NOBODY;
 }
 
+bool sim_group_retires_keys(const struct sim_plan *plan, uint32_t group)
+{
+    const struct sim_node_kind *kind = sim_plan_group_kind(plan, group);
+    bool wanted = false;
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        wanted |= c->group == group && sim_check_is_own(c->check) &&
+                  kind->checks[c->check - SIM_CHECKS_OF_KIND].retires_keys;
+    }
+    return wanted;
+}
+
 bool sim_group_has_clients(const struct sim_plan *plan, uint32_t group)
 {
     for (uint32_t i = 0; i < plan->workload_count; i++) {

@@ -125,5 +125,7 @@ bool sim_plan_heals(const struct sim_plan *plan);
 bool sim_plan_settles(const struct sim_plan *plan);
 
 bool sim_group_has_clients(const struct sim_plan *plan, uint32_t group);
+/* Does a check of the group ask its clients to replace their registers by new ones? */
+bool sim_group_retires_keys(const struct sim_plan *plan, uint32_t group);
 
 #endif

@@ -355,6 +355,7 @@ struct sim_plan_check {
     uint32_t group;
     uint32_t check;         /* Its number: sim/plan/checks.h. */
     uint32_t expected;      /* enum sim_verdict, or one of the two above. */
+    bool by_default;        /* The scenario does not name it. A stored plan omits this. */
     struct sim_bound bound; /* If the check bounds a measure. */
 };
 

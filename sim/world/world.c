@@ -267,7 +267,6 @@ static void world_end(struct sim_world *world)
     if (world->phase >= 1) {
         judge_progress(world);
     }
-    sim_faults_finish(world);
     sim_clients_finish(world);
     sim_checks_finish(world);
     world->ended = true;
@@ -284,7 +283,8 @@ static void world_end(struct sim_world *world)
 
 static void look_later(struct sim_world *world)
 {
-    const uint64_t wait_ns = world->plan->settle_ns / LOOKS;
+    /* There may be many keys to read. */
+    const uint64_t wait_ns = world->plan->settle_ns / LOOKS / (world->asks_keys ? LOOKS : 1);
     sim_world_push(world, sim_add_sat(world->now_ns, wait_ns ? wait_ns : 1), SIM_PEND_PHASE, 0,
                    world->phase, 0);
 }
@@ -395,6 +395,16 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
 bool sim_world_was_cut_short(const struct sim_world *world)
 {
     return world->cut_short;
+}
+
+bool sim_world_has_ended(const struct sim_world *world)
+{
+    return world->ended;
+}
+
+bool sim_world_ended_early(const struct sim_world *world)
+{
+    return world->cut_short || world->failed || !world->ended;
 }
 
 void sim_world_cut_short(struct sim_world *world)

@@ -55,6 +55,9 @@ const char *sim_world_stalled(const struct sim_world *world);
  * verdicts of all others are unknown. No effect after the end of a run. */
 void sim_world_cut_short(struct sim_world *world);
 bool sim_world_was_cut_short(const struct sim_world *world);
+bool sim_world_has_ended(const struct sim_world *world);
+/* Was it cut short, has a node failed, or has it not reached its end yet? */
+bool sim_world_ended_early(const struct sim_world *world);
 
 enum sim_limit {
     SIM_LIMIT_NONE,
@@ -102,6 +105,21 @@ void sim_world_allow_discards(struct sim_world *world);
 uint64_t sim_world_history_discarded(const struct sim_world *world); /* Number of rows. */
 /* The faults of this run: the plan's, then those drawn. */
 const struct sim_fault *sim_world_faults(const struct sim_world *world, size_t *count);
+
+/* Why a fault has had no effect. The earlier a reason, the closer the fault came to one. */
+enum sim_miss {
+    SIM_STRUCK,
+    SIM_MISS_RESTART, /* It changed a setting that a program reads only when it starts. */
+    SIM_MISS_REFUSED,
+    SIM_MISS_DOWN,
+    SIM_MISS_TARGET,
+    SIM_MISS_CALL,
+    SIM_MISS_CONDITION,
+    SIM_MISS_TIME,
+};
+enum sim_miss sim_world_fault_miss(const struct sim_world *world, uint32_t fault);
+/* Was the message sent that this fate of the plan names? */
+bool sim_world_fate_applied(const struct sim_world *world, uint32_t fate);
 
 /* A fault that begins or ends, with the nodes chosen this time. Sets have a bit for each node. */
 struct sim_fault_at_hand {
@@ -152,5 +170,9 @@ struct sim_unserved {
     uint64_t first_answer_ns; /* When the last group gave its first answer. */
 };
 struct sim_unserved sim_world_unserved(const struct sim_world *world);
+
+/* Was any of the writes, or of the reads, that a group's measures count answered? */
+enum sim_answers { SIM_ANSWERED, SIM_UNANSWERED, SIM_UNASKED };
+enum sim_answers sim_world_answers(const struct sim_world *world, uint32_t group, bool reads);
 
 #endif

@@ -12,6 +12,7 @@
 #define SIM_WORLD_INTERNAL_H
 
 #include "sim/base/queue.h"
+#include "sim/plan/checks.h"
 #include "sim/token.h"
 #include "sim/world/world.h"
 
@@ -265,12 +266,15 @@ struct sim_world {
     bool narrating;            /* In sim_narrate(). */
     uint32_t asked_function;   /* The latest sim_checker_ask_key(); */
     uint64_t asked_key;        /* 0: none. */
+    bool asks_keys;            /* A check has asked for one at the latest look. */
+    uint64_t fault_turns;      /* How often a fault has begun or ended. */
     char cut_short_by[240];    /* ", because n2 failed: ..." */
     struct sim_node_set named; /* The nodes whose names checks took for a message, */
     uint64_t named_at;         /* while the trace had this many records. */
     uint32_t phase; /* 0: faults and safety; 1: settling, progress demanded; 2: clients have
                      * stopped, and replicas have time to become equal. */
     const struct sim_fate_override **fates; /* The plan's, sorted: fate.c. */
+    bool *fates_applied;                    /* In the plan's order. */
     /* net_link.c */
     uint8_t *cuts; /* node_count x node_count: how many faults cut from -> to. */
     struct sim_link_knobs link_defaults; /* Before any rule of the plan. */
@@ -289,6 +293,7 @@ struct sim_world {
     struct sim_workload_state *workloads;
     uint64_t demanded_after;   /* The record after which progress is demanded. */
     bool progressed;           /* Each group that has clients acknowledged a write begun since. */
+    bool checks_have_asked;    /* A client has begun an operation for a check. */
     struct sim_writes *writes; /* By group. */
     struct sim_history_row *history;
     size_t history_count;
@@ -450,7 +455,8 @@ static inline void sim_faults_call(struct sim_env *env, enum sim_tied_call kind,
     }
 }
 void sim_faults_strike(struct sim_world *world); /* Begin the faults that are due. */
-void sim_faults_finish(struct sim_world *world); /* Note the tied faults that never struck. */
+/* A node has started, and so has read the settings that administrators changed. */
+void sim_faults_booted(struct sim_world *world, uint32_t node);
 /* Keep an arriving message, if its link is held. */
 bool sim_faults_hold(struct sim_world *world, struct sim_message *m);
 /* Overlay every link change in force on the knobs of a link (called by net_link.c). False, with

@@ -88,10 +88,10 @@ Test(cli, tells_faults_without_a_target)
 {
     shell("echo '{\"title\": \"t\", \"why\": \"w\", \"duration\": \"1s\", \"nodes\": [{\"kind\": "
           "\"raft\", \"name\": \"n\", \"count\": 3}]}' >$D/s.json");
-    EXPECT_EXIT(0, "run $D/s.json --set 'faults=[{\"at\":\"0s\",\"crash\":\"leader\"}]'",
-                "crash fault is skipped: no node matches");
-    EXPECT_EXIT(0, "run $D/s.json --set 'faults=[{\"at\":\"0s\",\"pause\":\"leader\"}]'",
-                "pause fault is skipped: no node matches");
+    EXPECT_EXIT(1, "run $D/s.json --set 'faults=[{\"at\":\"0s\",\"crash\":\"leader\"}]'",
+                "crash fault is skipped: no node matches", "Inconclusive");
+    EXPECT_EXIT(1, "run $D/s.json --set 'faults=[{\"at\":\"0s\",\"pause\":\"leader\"}]'",
+                "pause fault is skipped: no node matches", "Inconclusive");
 }
 
 /* An open loop whose sessions all wait for an answer: the report includes operations that became
@@ -102,7 +102,7 @@ Test(cli, tells_operations_that_were_due_and_never_begun)
           "\"raft\", \"name\": \"n\", \"count\": 3}], \"clients\": [{\"rate\": \"50/s\"}], "
           "\"faults\": [{\"at\": \"1s\", \"pause\": \"all\"}]}' >$D/s.json");
     EXPECT_EXIT(0, "run $D/s.json", " more never started because all sessions were busy");
-    EXPECT_EXIT(0, "run $D/s.json --set 'faults[0].at=0s'", " 0 ok ");
+    EXPECT_EXIT(1, "run $D/s.json --set 'faults[0].at=0s'", " 0 ok ", "Inconclusive");
 }
 
 /* A file name may hold any byte but 0 and '/'; XML and terminals do not take all of them. */

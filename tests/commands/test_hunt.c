@@ -126,16 +126,16 @@ Test(hunt, raft_passes_its_own_findings)
     EXPECT_EXIT(0, "run tests/raft/vote_in_one_copy.json");
     EXPECT_EXIT(0, "run tests/raft/write_error_at_boot.json", "n1 halts");
     EXPECT_EXIT(0, "run tests/raft/readded_during_snapshot.json");
-    EXPECT_EXIT(0, "run tests/raft/killed_at_start_with_corrupt_entry.json");
+    EXPECT_EXIT(1, "run tests/raft/killed_at_start_with_corrupt_entry.json", "nothing failed");
     EXPECT_EXIT(0, "run tests/raft/shut_down_after_failed_sync.json");
-    EXPECT_EXIT(0, "run tests/raft/only_copy_of_term_corrupt.json");
+    EXPECT_EXIT(1, "run tests/raft/only_copy_of_term_corrupt.json", "nothing failed");
     EXPECT_EXIT(0, "run tests/raft/snapshot_contradicts_log.json");
 }
 
 Test(hunt, ends_all_faults_before_it_demands_progress)
 {
-    EXPECT_EXIT(0, "run tests/raft/fault_at_the_healing.json --out $D/r.db", "partition ends",
-                "Fault 4 (kill after start) never struck");
+    EXPECT_EXIT(1, "run tests/raft/fault_at_the_healing.json --out $D/r.db", "partition ends",
+                "\"kill\" after start never took effect", "nothing failed");
     EXPECT_EXIT(0, "replay $D/r.db", "identical");
     EXPECT_EXIT(1, "run tests/raft/fault_at_the_healing.json --set healed=majority", "stuck");
 }
@@ -252,8 +252,8 @@ Test(hunt, warns_of_a_timeout_that_is_too_short_for_the_stated_disks)
 {
     write_system(
         "{\"nodes\": [{\"kind\": \"raft\", \"host\": {\"disk\": {\"sync\": \"200ms\"}}}]}");
-    EXPECT_EXIT(1, "hunt $D/s.json " QUICK "--seeds 1..20 --budget 0",
-                "election_timeout may be too short");
+    EXPECT_EXIT(2, "hunt $D/s.json " QUICK "--seeds 1..20 --budget 0",
+                "election_timeout may be too short", "answers no operation");
 }
 
 Test(hunt, an_idle_chain_and_a_lone_primary_pass)

@@ -99,6 +99,14 @@ static void give_up(struct sim_env *env, const struct sim_event *event)
     }
 }
 
+static bool same_crash(const char *a, const char *b)
+{
+    struct outcome_failure failures[2] = {{.quotes = true}, {.quotes = true}};
+    (void)snprintf(failures[0].detail, sizeof failures[0].detail, "%s", a);
+    (void)snprintf(failures[1].detail, sizeof failures[1].detail, "%s", b);
+    return outcome_same_failure(&failures[0], &failures[1]);
+}
+
 /* The verdict contains the node's message, which distinguishes causes. */
 Test(runner, keeps_the_words_of_a_node_that_fails)
 {
@@ -109,8 +117,7 @@ Test(runner, keeps_the_words_of_a_node_that_fails)
                                       "(tests/commands/test_runner.c:"),
               "%s", asserted.detail);
     cr_expect_str_eq(said.detail + said.reason_at, "message 3 is one too many");
-    cr_expect(
-        !outcome_same_crash(said.detail + said.reason_at, asserted.detail + asserted.reason_at));
+    cr_expect(!same_crash(said.detail + said.reason_at, asserted.detail + asserted.reason_at));
 }
 
 /* Causes are equal even if the numbers in the message differ, but not if the source
@@ -126,9 +133,9 @@ Test(runner, compares_causes_by_their_words)
         {"x (log.c:12)", "x (log.c:13)", false},        {"x (log.c:12)", "x (log.c:123)", false},
         {"n does not start", "n3 does not start", true}};
     for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
-        cr_expect_eq(outcome_same_crash(pairs[i].a, pairs[i].b), pairs[i].same, "%s, %s",
-                     pairs[i].a, pairs[i].b);
-        cr_expect_eq(outcome_same_crash(pairs[i].b, pairs[i].a), pairs[i].same);
+        cr_expect_eq(same_crash(pairs[i].a, pairs[i].b), pairs[i].same, "%s, %s", pairs[i].a,
+                     pairs[i].b);
+        cr_expect_eq(same_crash(pairs[i].b, pairs[i].a), pairs[i].same);
     }
 }
 

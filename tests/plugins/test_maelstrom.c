@@ -107,7 +107,7 @@ Test(maelstrom, malformed_answers_are_invalid)
 Test(maelstrom, an_unsupported_request_does_not_end_the_run)
 {
     EXPECT_EXIT(1, ONE "-w lin-kv lin-kv cas", "no cas succeeded", "error 10 or 12");
-    EXPECT_EXIT(0, PLAIN_ONE("{\"echo\": 1}", "echo echo"), "error 10 or 12");
+    EXPECT_EXIT(1, PLAIN_ONE("{\"echo\": 1}", "echo echo"), "error 10 or 12", "nothing failed");
 }
 
 /* Some of the cas fail. */

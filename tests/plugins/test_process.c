@@ -415,12 +415,13 @@ Test(process, a_verdict_that_rests_on_the_real_clock_is_unknown, .init = make_fo
         cr_skip_test("a static libc is missing");
     }
     /* The only broadcast is the one that shows progress at the end. */
-    EXPECT_EXIT(is_supervised() ? 0 : 1,
+    EXPECT_EXIT(1,
                 "run nodes/process/example/gossip.json --trust --verbose --set nodes[0].count=1 "
                 "--set nodes[0].config.command=$D/node --set faults=[] --set duration=1s --set "
                 "'clients=[{\"operations\": {\"broadcast\": 1}, \"start\": \"1001ms\", \"think\": "
                 "\"1ms\"}]'",
-                is_supervised() ? "holds        delivered" : "unknown      delivered");
+                is_supervised() ? "holds        delivered" : "unknown      delivered",
+                is_supervised() ? "nothing failed" : "NOT met");
 }
 
 /* The program creates a file, and exits if it finds one. */

@@ -96,6 +96,36 @@ def test_final_reads_find_lost_writes():
     assert result["metrics"]["acked_lost"] > 20
 
 
+def test_later_writes_do_not_hide_lost_ones():
+    def result(defects, code, **keys):
+        clients = [{"count": 3, "rate": "30/s", "timeout": "200ms", "operations": {"write": 1}, **keys}]
+        return run(toy(defects, duration="6s", faults=POWER_CUT, clients=clients, checks=["no_lost_writes"]),
+                   code=code)
+
+    lost = result("does_not_sync", 1, keys=2)
+    assert lost["verdicts"]["no_lost_writes"] == "violated" and lost["metrics"]["acked_lost"] > 20, lost
+    kept = result("", 0, keys=2)
+    assert kept["verdicts"]["no_lost_writes"] == "holds" and kept["metrics"]["acked_lost"] == 0, kept
+    for keys in ({"keys": 1}, {"keys": 2, "fixed_keys": True}):
+        hidden = result("does_not_sync", 1, **keys)
+        assert hidden["verdicts"]["no_lost_writes"] == "vacuous", hidden
+        assert hidden["metrics"]["acked_lost"] is None, hidden
+
+
+def test_a_stale_read_is_no_lost_write():
+    result = run(toy("applies_late"), code=1)
+    assert result["verdicts"]["linearizable"] == "violated", result
+    assert result["verdicts"]["no_lost_writes"] == "holds" and result["metrics"]["acked_lost"] == 0, result
+
+
+def test_final_reads_count_in_no_measure():
+    clients = [{"script": [{"at": "1s", "write": {"key": 1, "value": 7}}]}]
+    result = run(toy("applies_late", duration="1.1s", clients=clients, checks=["no_lost_writes"]))
+    assert result["verdicts"] == {"no_lost_writes": "holds"}, result
+    metrics = result["metrics"]
+    assert (metrics["operations"], metrics["attempts"], metrics["stale_reads"]) == (1, 1, None), metrics
+
+
 def test_lost_writes_are_unmeasured_without_final_reads():
     assert run(toy(checks=["linearizable"]))["metrics"]["acked_lost"] is None
 
@@ -117,6 +147,44 @@ def test_a_disk_error_does_not_excuse_a_bug():
     assert result["details"]["crash_free"].endswith("panic: no file"), result
 
 
+def test_a_disk_error_excuses_an_exit_for_two_seconds():
+    keys = {"duration": "5s",
+            "faults": [{"at": "1s", "disk": {"of": "n", "sync_error": "100%"}, "for": "1s"}]}
+    assert run(toy("exits_soon", **keys))["verdicts"]["crash_free"] == "holds"
+    assert run(toy("exits_late", **keys), code=1)["verdicts"]["crash_free"] == "violated"
+    keys["faults"].append({"at": "1.5s", "pause": "n", "for": "2s"})  # A pause does not use that time up.
+    assert run(toy("exits_soon", **keys))["verdicts"]["crash_free"] == "holds"
+
+
+def test_a_disk_error_does_not_excuse_a_segmentation_fault():
+    faults = [{"at": "1s", "disk": {"of": "n", "sync_error": "100%"}, "for": "1s"}]
+    assert run(toy("segfaults_at_errors", faults=faults), code=1)["verdicts"]["crash_free"] == "violated"
+
+
+def upgrade(settings, faults=POWER_CUT):
+    config = {"product": TOY, "binary": "/usr/bin/python3",
+              "command": "{binary} -B -S {product}/toy_server.py"}
+    return scenario(config, administrators=["ops"],
+                    faults=[{"at": "1s", "admin": {"by": "ops", "of": "n", "set": settings}}, *faults])
+
+
+def test_a_changed_binary_runs_at_the_next_start():
+    assert run(upgrade({"binary": sys.executable}))["gaps"] == []
+    assert run(upgrade({"binary": "/bin/false"}), code=1)["verdicts"]["starts_again"] == "violated"
+
+
+def test_a_change_without_a_restart_is_a_gap():
+    [gap] = run(upgrade({"binary": "/bin/false"}, faults=[]), code=1)["gaps"]
+    assert gap["kind"] == "no_effect" and "none restarted" in gap["text"], gap
+
+
+def test_an_impossible_change_is_refused_before_the_run():
+    for settings, part in [({"binary": "nowhere"}, "nowhere does not exist"),
+                           ({"product": "etcd"}, "the product cannot change"),
+                           ({"binary": "/bin/false", "version": "2"}, "not both")]:
+        assert part in fallacy("run", upgrade(settings), "--trust", code=2)
+
+
 def test_a_server_that_fails_at_a_restart_does_not_start_again():
     result = run(toy("fails_at_restart", faults=POWER_CUT), code=1)
     assert result["details"]["starts_again"].endswith("panic: cannot read the log"), result
@@ -134,7 +202,9 @@ def test_a_pause_or_a_stalled_disk_during_a_restart_is_no_hang():
     for fault in ({"at": "2.6s", "pause": "n"}, {"at": "2.4s", "disk": {"of": "n", "sync": "60s"}}):
         file = scenario({"command": "/usr/bin/python3 -S {product}/slow.py"}, faults=[*POWER_CUT, fault],
                         duration="40s", settle="1s", checks=["starts_again"])
-        assert run(file)["verdicts"]["starts_again"] != "violated"
+        (check,) = json.loads(subprocess.run([PROGRAM, "run", file, "--trust", "--json"],
+                                             capture_output=True, check=False).stdout)["checks"]
+        assert check["verdict"] in ("holds", "vacuous"), check
 
 
 def test_terminate_is_no_crash():
@@ -215,6 +285,35 @@ def test_a_failure_is_shrunk_explained_and_confirmed():
     assert "toy_server.py" in Path("small.json").read_text(), "it runs another program"
     assert "Fixed" in fallacy("confirm", "r.db", "--trust", "--futures", 10,
                               "--set", 'nodes[0].config.arguments=""')
+
+
+def two_failures(product=TOY):
+    """Its restart fails with "the index is corrupt", but without the write with "the log is empty"."""
+    return scenario({"product": product, "arguments": "fails_by_its_log"}, duration="1s", settle="1s",
+                    clients=[{"script": [{"at": "300ms", "write": {"key": 1, "value": 7}}]}],
+                    faults=[{"at": "600ms", "kill": "n", "for": "100ms"}], checks=["starts_again"])
+
+
+def long_confirm_tells_another_failure_from_the_same():
+    run(two_failures(), "--out", "r.db", code=1)
+    words = ["confirm", "r.db", "--trust", "--futures", 2]
+    same = fallacy(*words, "--json", code=1)
+    assert (same["verdict"], same["other_failure"]) == ("not_fixed", None), same
+    words += ["--set", "nodes[0].config.arguments=fails_at_restart"]
+    other = fallacy(*words, "--json", code=1)
+    assert other["verdict"] == "replaced" and "cannot read the log" in other["other_failure"], other
+    assert "Replaced, not fixed" in fallacy(*words, code=1)
+
+
+def long_saved_files_keep_the_failure_in_another_checkout():
+    shutil.copytree(TOY, "first/toy")
+    os.mkdir("first/found")
+    os.rename(two_failures("./toy"), "first/s.json")
+    fallacy("shrink", "first/s.json", "--trust", "--budget", 5000000, "--out", "first/small.json")
+    fallacy("shrink", "first/s.json", "--trust", "--test", "--budget", 1, "--out", "first/found/test.json")
+    os.rename("first", "second")
+    assert "the index is corrupt" in run("second/small.json")["details"]["starts_again"]
+    assert "the index is corrupt" in fallacy("test", "second/found", "--trust", code=1)
 
 
 def test_replay_names_a_changed_adapter():

@@ -121,14 +121,14 @@ Test(tied, it_sees_the_first_start)
 {
     run("{\"at\": \"0s\", \"after\": \"start\", \"isolate\": \"n3\"}");
     cr_expect(story_says("partition begins: n3 from all others, just after it starts"));
-    cr_expect_str_eq(sim_world_notes(world), "");
+    cr_expect_eq(sim_world_fault_miss(world, 0), 0);
 }
 
 Test(tied, one_that_never_struck_is_reported)
 {
     run("{\"at\": \"1s\", \"after\": \"write\", \"file\": \"77\", \"crash\": \"n1\"}");
     cr_expect_eq(find(0, SIM_REC_CRASH, SIM_NOBODY), record_count);
-    cr_expect(strstr(sim_world_notes(world), "Fault 1 (crash after write of 77) never struck"));
+    cr_expect_eq(sim_world_fault_miss(world, 0), SIM_MISS_CALL);
 }
 
 Test(tied, plans_and_scenarios_keep_it)

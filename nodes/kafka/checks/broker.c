@@ -197,6 +197,7 @@ static void reassignments_finish(void *state, struct sim_checker *checker)
 
 const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
     {.name = "committed_kept",
+     .is_trade_off = true,
      .summary = "A partition's new leader has every record that an earlier leader committed, "
                 "unless its election was unclean.",
      .promises = SIM_PROMISE_LEADER_COMPLETE},
@@ -204,6 +205,7 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
      .summary = "The log of a fetching follower is a prefix of its leader's log.",
      .promises = SIM_PROMISE_MATCHING},
     {.name = "high_watermark_safe",
+     .is_trade_off = true,
      .summary = "A high watermark lies within its log, covers only records that all of the ISR and "
                 "ELR have, and never decreases on a leader. No replica truncates below it, unless "
                 "an election was unclean, or retention has deleted those records on a leader.",
@@ -243,6 +245,7 @@ const struct sim_check_kind kafka_broker_checks[KAFKA_BROKER_CHECKS] = {
      .figures = kafka_dual_write_figures,
      .figure_count = 1},
     {.name = "writable",
+     .is_trade_off = true,
      .summary = "At the end, every partition has a leader that accepts writes with acks=all.",
      .state_bytes = FIGURES * sizeof(uint64_t),
      .told = writable_told,

@@ -294,12 +294,14 @@ static void owner_finish(void *state, struct sim_checker *checker)
      .finish = whole_finish, FIGURES(transaction_figures)}
 #define CONSUMER_CHECKS \
     {.name = "group_joined", \
+     .is_trade_off = true, \
      .summary = "At the end, every running consumer is a member of a stable group.", \
      .finish = joined_finish, FIGURES(group_figures)}, \
     {.name = "one_owner", \
      .summary = "No member of a group is assigned or reads a partition that another member owns.", \
      .finish = owner_finish}, \
     {.name = "none_skipped", \
+     .is_trade_off = true, \
      .summary = "A group has processed every record from its first to its committed offset.", \
      .finish = skipped_finish, FIGURES(read_figures)}, \
     {.name = "only_committed", \
@@ -309,15 +311,18 @@ static void owner_finish(void *state, struct sim_checker *checker)
 
 const struct sim_check_kind kafka_producer_checks[KAFKA_PRODUCER_CHECKS] = {
     {.name = "acked_kept",
+     .is_trade_off = true,
      .summary = "At the end, each partition's leader has every acknowledged record. If a partition "
                 "has no leader, some broker has them.",
      .finish = acked_finish,
      FIGURES(acked_figures)},
     {.name = "no_duplicates",
+     .is_trade_off = true,
      .summary = "No record is in its partition twice.",
      .finish = duplicates_finish,
      FIGURES(duplicate_figures)},
     {.name = "in_order",
+     .is_trade_off = true,
      .summary =
          "A partition has each producer's acknowledged records in the order in which it sent them.",
      .finish = order_finish,
@@ -329,6 +334,7 @@ const struct sim_check_kind kafka_consumer_checks[KAFKA_CONSUMER_CHECKS] = {CONS
 
 const struct sim_check_kind kafka_processor_checks[KAFKA_PROCESSOR_CHECKS] = {
     {.name = "exactly_once",
+     .is_trade_off = true,
      .summary = "Each input record below the committed offset has an output, and no input has two "
                 "committed ones.",
      .finish = kafka_exactly_once_finish,

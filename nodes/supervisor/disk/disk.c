@@ -141,7 +141,7 @@ static void corrupt(struct disk *disk)
     }
     if (chosen) {
         bytes_corrupt(disk, chosen);
-        disk->failed = true;
+        disk->corrupted = true;
     }
 }
 
@@ -150,7 +150,7 @@ struct disk *disk_of(struct sim_env *env)
     struct sim_outside_disk *outside = sim_outside_disk(env);
     struct disk *disk = outside->content;
     if (disk) {
-        disk->failed = false;
+        disk->failed = disk->corrupted = false;
         if (disk_chance(disk, sim_outside_disk_knobs(env)->corrupt_ppm)) {
             corrupt(disk);
         }

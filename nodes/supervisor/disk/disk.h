@@ -80,7 +80,8 @@ struct disk {
     uint64_t unsynced_bytes;
     uint64_t written_back_ns;
     uint64_t wall_ns; /* For the times of files; the machine sets it. */
-    bool failed;      /* A call has failed because of a fault. */
+    bool failed;      /* A call has failed because of a fault, and the node has not been told. */
+    bool corrupted;   /* A bit was flipped at the latest boot. */
 };
 
 /* Zeroed; asserts that there is memory. */

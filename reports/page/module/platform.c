@@ -102,6 +102,11 @@ void load_server(struct load *l, const struct json_at *group, struct sim_plan_no
 {
 }
 
+void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
+                        struct sim_fault *fault)
+{
+}
+
 const struct plugin *plugin_find(const char *file)
 {
     return NULL;

@@ -264,6 +264,10 @@ bool load_trusted(struct load *l, const struct json_at *at, const char *code);
 
 /* Replace the kind `server` by the kind of the group's product. */
 void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node);
+/* Check the setting `at` that an administrator gives such a group, and find the program it names.
+ */
+void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
+                        struct sim_fault *fault);
 
 /* ---- load_nodes.c, load_clients.c -------------------------------------------------------- */
 

@@ -130,6 +130,9 @@ static bool load_settings(struct load *l, const struct json_at *set, const struc
         if (!load_setting(l, &member, &kind->settings[fault->index], &fault->value)) {
             return false;
         }
+        if (kind->product) {
+            load_server_change(l, &member, kind, fault);
+        }
         struct sim_fault *more = json->next ? load_append(l, set, &plan->faults, &plan->fault_count,
                                                           SIM_FAULTS_MAX, sizeof *plan->faults)
                                             : NULL;

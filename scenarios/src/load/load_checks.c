@@ -1,6 +1,5 @@
 /* The checks of a run, and the verdict that each must have. */
 #include "scenarios/src/load/load.h"
-#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/values/bound.h"
 #include "sim/plan/checks.h"
 #include "sim/plan/product.h"
@@ -194,19 +193,6 @@ static void load_expectations(struct load *l, const struct json_at *at, bool che
     }
 }
 
-/* Up to 0.5.0, `fallacy shrink` left "checks" out if it kept only the checks in "expect". Such a
- * file is a test of one violation, which the other checks would report again by its effects. */
-static bool is_shrunk_to_its_checks(const struct load *l, const struct json_at *root)
-{
-    static const char mark[] = "Shrunk from ";
-    const char *source = cJSON_GetStringValue(json_member(root, "source").json);
-    bool finding = false;
-    for (uint32_t i = 0; i < l->plan->check_count; i++) {
-        finding |= outcome_is_finding(l->plan->checks[i].expected);
-    }
-    return finding && source && strncmp(source, mark, sizeof mark - 1) == 0;
-}
-
 /* Each {name} in the answer must be a measure. */
 static void check_answer(struct load *l, const struct json_at *root)
 {
@@ -251,8 +237,11 @@ void load_checks(struct load *l, const struct json_at *root)
         load_expectations(l, &expect,
                           checks.json && (checks.json->child || !cJSON_IsArray(checks.json)));
     }
-    if (!checks.json && !is_shrunk_to_its_checks(l, root)) {
+    if (!checks.json) {
         add_all(l, false);
+        for (uint32_t i = 0; i < l->plan->check_count; i++) {
+            l->plan->checks[i].by_default = l->plan->checks[i].expected == SIM_EXPECT_NOTHING;
+        }
     }
     check_answer(l, root);
     const bool settles = sim_plan_settles(l->plan);

@@ -83,6 +83,13 @@ static struct set_path parse_path(const char *set)
     return path;
 }
 
+bool scenario_sets_nodes(const char *set, const char *key)
+{
+    const struct set_path path = parse_path(set);
+    return !path.problem && path.count >= 3 && strcmp(path.steps[0].key, "nodes") == 0 &&
+           strcmp(path.steps[2].key, key) == 0;
+}
+
 /* The path as messages write it. */
 static void format_path(const struct set_path *path, char *text, size_t size_bytes)
 {

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/progress.h"
 
 #define STEPS_BETWEEN_MAX 1 /* Search down to a single event. */
@@ -11,6 +12,7 @@ struct search {
     struct inevitable *found;
     struct runner *runner;
     const struct inevitable_request *request;
+    struct outcome_failure failure; /* Of the original run. */
     struct sim_world *world;
     struct sim_snapshot here; /* Of the point being measured, */
     struct sim_snapshot open; /* and of the latest at which it is not certain. */
@@ -108,7 +110,7 @@ static void measure(struct search *s, struct inevitable_point *point)
         }
         if (end != RUNNER_IMPOSSIBLE) {
             point->branches++;
-            point->violated += runner_has_caught(s->runner, s->world);
+            point->violated += outcome_repeats(s->world, &s->failure) != NULL;
         }
         go_back(s, &s->here, point->at_ns);
     }
@@ -137,8 +139,21 @@ static void place_points(struct search *s)
     }
 }
 
+static void find_failure(struct search *s)
+{
+    const char *hunted = s->runner->hunted;
+    s->runner->hunted = s->request->check;
+    go_back_to_start(s);
+    if (!s->failed && runner_go(s->runner, s->world, SIM_NEVER) == RUNNER_DONE) {
+        const struct sim_plan_check *check = outcome_first_violated(s->world, s->request->check);
+        s->failure = check ? outcome_failure_of(s->world, check) : s->failure;
+    }
+    s->runner->hunted = hunted;
+}
+
 static void measure_points(struct search *s)
 {
+    find_failure(s);
     go_back_to_start(s);
     for (uint32_t i = 0; i < s->found->point_count && !s->failed; i++) {
         go_to(s, s->found->points[i].at_ns);

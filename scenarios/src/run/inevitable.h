@@ -1,5 +1,5 @@
 /* Find out when a violation became inevitable: continue the run from times before it with other
- * random streams (sim_world_reseed()), and count how many of these futures violate the same check.
+ * random streams (sim_world_reseed()), and count how many of these futures have the same failure.
  *
  * Far from the violation the share is that of such runs in general; close to it, it is 1, since no
  * random outcome can prevent it any more. The last time at which the share rises to

@@ -3,6 +3,8 @@
 #include <cjson/cJSON.h>
 #include <stdlib.h>
 
+#include "sim/plan/configuration.h"
+
 bool outcome_is_finding(uint32_t verdict)
 {
     return verdict == SIM_VIOLATED || verdict == SIM_STUCK;
@@ -20,12 +22,83 @@ bool outcome_check_met(uint32_t expected, uint32_t verdict)
     }
 }
 
+bool outcome_expects_finding(const struct sim_plan_check *check)
+{
+    return outcome_is_finding(check->expected) || check->expected == SIM_EXPECT_SOMETIMES;
+}
+
+/* NULL unless it is a check of the group's kind. */
+static const struct sim_check_kind *own_kind(const struct sim_plan *plan,
+                                             const struct sim_plan_check *c)
+{
+    return sim_check_is_own(c->check)
+               ? &sim_plan_group_kind(plan, c->group)->checks[c->check - SIM_CHECKS_OF_KIND]
+               : NULL;
+}
+
+/* Mark a group, and all that it names or that name it, in turn. */
+static void mark_system(const struct sim_plan *plan, uint32_t group, struct sim_node_set *groups)
+{
+    sim_node_set_add(groups, group);
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        if (!sim_node_set_has(groups, g) &&
+            (sim_group_names(plan, g, group) || sim_group_names(plan, group, g))) {
+            mark_system(plan, g, groups);
+        }
+    }
+}
+
+bool outcome_same_system(const struct sim_plan *plan, uint32_t a, uint32_t b)
+{
+    struct sim_node_set system = {{0}};
+    mark_system(plan, a, &system);
+    return sim_node_set_has(&system, b);
+}
+
+/* With `hopeful`, an expected violation counts before it has happened. */
+static bool is_accepted(const struct sim_world *world, const struct sim_plan_check *check,
+                        bool hopeful)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    if (!check->by_default || check->check == SIM_CHECK_CRASH_FREE ||
+        !sim_world_check(world, check->group, check->check)->violated) {
+        return false;
+    }
+    bool has_chosen = false;
+    bool has_bug = false;
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        if (sim_check_is_bound(c->check) || !outcome_same_system(plan, check->group, c->group)) {
+            continue;
+        }
+        if (outcome_expects_finding(c) &&
+            (hopeful || sim_world_check(world, c->group, c->check)->violated)) {
+            return true;
+        }
+        has_chosen |= !c->by_default && sim_check_is_own(c->check);
+        has_bug |= sim_group_node(plan, c->group)->bugs != 0;
+    }
+    return has_chosen && !has_bug && own_kind(plan, check) && own_kind(plan, check)->is_trade_off;
+}
+
+uint32_t outcome_expected(const struct sim_world *world, const struct sim_plan_check *check)
+{
+    const uint32_t verdict = sim_world_check(world, check->group, check->check)->verdict;
+    return outcome_is_finding(verdict) && is_accepted(world, check, false) ? verdict
+                                                                           : check->expected;
+}
+
+bool outcome_is_met(const struct sim_world *world, const struct sim_plan_check *check)
+{
+    return outcome_check_met(outcome_expected(world, check),
+                             sim_world_check(world, check->group, check->check)->verdict);
+}
+
 bool outcome_met(const struct sim_world *world)
 {
     const struct sim_plan *plan = sim_world_plan(world);
     for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        if (!outcome_check_met(c->expected, sim_world_check(world, c->group, c->check)->verdict)) {
+        if (!outcome_is_met(world, &plan->checks[i])) {
             return false;
         }
     }
@@ -40,7 +113,7 @@ static bool is_digit(char c)
     return c && strchr(digits, c);
 }
 
-bool outcome_same_crash(const char *a, const char *b)
+static bool is_same_message(const char *a, const char *b)
 {
     for (char before = ' ';; before = *a++, b++) {
         if ((is_digit(*a) || is_digit(*b)) && !is_digit(before) && before != ':') {
@@ -51,6 +124,62 @@ bool outcome_same_crash(const char *a, const char *b)
             return *a == *b;
         }
     }
+}
+
+struct outcome_failure outcome_failure_of(const struct sim_world *world,
+                                          const struct sim_plan_check *check)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    const struct sim_check_state *state = sim_world_check(world, check->group, check->check);
+    const struct sim_check_kind *own = own_kind(plan, check);
+    /* A hunt may end before the verdict is final. */
+    struct outcome_failure failure = {
+        .check = sim_check_name(plan, check->group, check->check),
+        .verdict = state->violated && !state->judged ? SIM_VIOLATED : state->verdict,
+        .quotes = check->check == SIM_CHECK_CRASH_FREE || (own && own->quotes)};
+    memcpy(failure.detail, state->detail, sizeof failure.detail);
+    return failure;
+}
+
+bool outcome_same_failure(const struct outcome_failure *a, const struct outcome_failure *b)
+{
+    return strcmp(a->check.text, b->check.text) == 0 && a->verdict == b->verdict &&
+           (!(a->quotes || b->quotes) || is_same_message(a->detail, b->detail));
+}
+
+const struct sim_plan_check *outcome_repeats(const struct sim_world *world,
+                                             const struct outcome_failure *failure)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        if (sim_world_check(world, c->group, c->check)->violated &&
+            sim_check_is_called(plan, c, failure->check.text)) {
+            struct outcome_failure own = outcome_failure_of(world, c);
+            own.check = failure->check;
+            if (outcome_same_failure(&own, failure)) {
+                return c;
+            }
+        }
+    }
+    return NULL;
+}
+
+const struct sim_plan_check *outcome_first_violated(const struct sim_world *world, const char *name)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    const struct sim_plan_check *found = NULL;
+    uint64_t first = UINT64_MAX;
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
+        if (state->violated && state->event < first && sim_check_is_called(plan, c, name) &&
+            (strcmp(name, "all") != 0 || !is_accepted(world, c, !sim_world_has_ended(world)))) {
+            found = c;
+            first = state->event;
+        }
+    }
+    return found;
 }
 
 const struct sim_plan_check *outcome_subject(const struct scenario *scenario)

@@ -4,6 +4,7 @@
 
 #include "scenarios/src/run/guard.h"
 #include "scenarios/src/run/interrupt.h"
+#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/progress.h"
 
 #define HUNT_STEP_NS (SIM_S / 2) /* Of virtual time, between two looks at the checks. */
@@ -55,22 +56,9 @@ static bool is_cut(const struct runner *runner, const struct sim_world *world)
            (runner->stop && *runner->stop);
 }
 
-static bool has_violated(const struct sim_world *world, const char *name)
-{
-    const struct sim_plan *plan = sim_world_plan(world);
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        if (sim_world_check(world, c->group, c->check)->violated &&
-            sim_check_is_called(plan, c, name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool runner_has_caught(const struct runner *runner, const struct sim_world *world)
 {
-    return runner->hunted && has_violated(world, runner->hunted);
+    return runner->hunted && outcome_first_violated(world, runner->hunted);
 }
 
 /* In pieces, so that it can be stopped. */
@@ -138,7 +126,7 @@ static enum sim_stop run(const struct runner *runner, struct sim_world *world, u
 static enum runner_end end_at_limit(struct runner *runner, struct sim_world *world)
 {
     sim_world_cut_short(world);
-    if (has_violated(world, runner->hunted ? runner->hunted : "all")) {
+    if (outcome_first_violated(world, runner->hunted ? runner->hunted : "all")) {
         return RUNNER_DONE;
     }
     sim_world_stop_text(world, runner->problem);

@@ -202,22 +202,65 @@ static bool build(const struct group *g)
     return asprintf(&product->library, "%s/library", cache_products_folder()) >= 0;
 }
 
-void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node)
+/* NULL after an error. */
+static struct server_product *load_product(struct load *l, struct json_at config,
+                                           struct sim_plan_node *node)
 {
     if (l->scenario->error_count > 0) {
-        return; /* A setting may be missing, or not be trusted. */
+        return NULL; /* A setting may be missing, or not be trusted. */
     }
     struct kept_product *kept = calloc(1, sizeof *kept);
-    if (!kept) {
-        l->out_of_memory = true;
+    if (kept) {
+        kept->next = kept_products;
+        kept_products = kept;
+    }
+    const bool built = kept && build(&(struct group){l, config, node, &kept->product});
+    l->out_of_memory |= !built && l->scenario->error_count == 0;
+    return built ? &kept->product : NULL;
+}
+
+void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node)
+{
+    const struct server_product *product = load_product(l, json_member(group, "config"), node);
+    node->kind = product ? &product->kind : node->kind;
+}
+
+void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
+                        struct sim_fault *fault)
+{
+    struct kept_product *first = kept_products;
+    while (first && &first->product.kind != kind) {
+        first = first->next;
+    }
+    if (!first) {
+        return; /* The group has an error. */
+    }
+    struct server_product *product = &first->product;
+    const bool upgrades = fault->index == SERVER_BINARY || fault->index == SERVER_VERSION;
+    if (fault->index == SERVER_PRODUCT) {
+        load_error_key(l, at, "the product cannot change; change its \"version\" or \"binary\"");
         return;
     }
-    kept->next = kept_products;
-    kept_products = kept;
-    const struct group g = {l, json_member(group, "config"), node, &kept->product};
-    if (build(&g)) {
-        node->kind = &kept->product.kind;
-    } else {
-        l->out_of_memory = l->out_of_memory || l->scenario->error_count == 0;
+    if (upgrades && product->upgrade && product->upgrade->setting != fault->index) {
+        load_error_key(l, at,
+                       "change either the \"version\" or the \"binary\" of a group, not both");
+        return;
+    }
+    struct sim_plan_node node = {0};
+    for (uint32_t i = 0; node.kind != kind; i++) {
+        node = l->plan->nodes[i];
+    }
+    if (upgrades) {
+        node.settings[SERVER_BINARY].low = node.settings[SERVER_VERSION].low = -1;
+    }
+    node.settings[fault->index] = fault->value;
+    struct server_product *changed = load_product(l, *at->parent, &node);
+    fault->value = node.settings[fault->index];
+    if (changed && upgrades) {
+        changed->setting = fault->index;
+        changed->value = strdup(l->plan->texts[fault->value.low]);
+        changed->upgrade = product->upgrade;
+        product->upgrade = changed;
+        l->out_of_memory |= !changed->value;
     }
 }

@@ -1,5 +1,4 @@
-/* Does a plan still fail in the same way? The same check must be violated, a crash must have the
- * same reason, and a stuck cluster must be stuck. The node and the time may change. */
+/* Does a plan still have the same failure? The node and the time may change. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -27,19 +26,6 @@ const struct sim_plan_check *shrink_target_of(const struct shrink *s, const stru
 }
 
 /* ---- One run -------------------------------------------------------------------------------- */
-
-/* A hunt may end before the verdict is final; then a violation counts. */
-static uint32_t verdict_of(const struct sim_check_state *state)
-{
-    return state->judged ? state->verdict : SIM_VIOLATED;
-}
-
-static bool fits(const struct shrink_target *target, const struct sim_check_state *state)
-{
-    return state->violated && verdict_of(state) == target->verdict &&
-           (!target->crash[0] ||
-            outcome_same_crash(state->detail + state->reason_at, target->crash));
-}
 
 /* Operations that only test for progress at the end do not count, nor do those that nodes ask of
  * each other. */
@@ -77,13 +63,11 @@ static bool fails(struct shrink *s, const struct sim_plan *plan, uint64_t seed,
         return false;
     }
     s->steps += sim_world_steps(world);
-    const struct sim_plan_check *target = shrink_target_of(s, plan);
-    const struct sim_check_state *state =
-        target ? sim_world_check(world, target->group, target->check) : NULL;
-    if (end != RUNNER_DONE || !state || !fits(&s->target, state) ||
-        (s->target.starts && !has_started(world))) {
+    const struct sim_plan_check *target = outcome_repeats(world, &s->target);
+    if (end != RUNNER_DONE || !target || (s->starts && !has_started(world))) {
         return false;
     }
+    const struct sim_check_state *state = sim_world_check(world, target->group, target->check);
     *failure = (struct shrink_failure){.at_ns = state->at_ns,
                                        .steps = sim_world_steps(world),
                                        .operations = operations_of(world, plan->duration_ns)};
@@ -256,24 +240,6 @@ bool shrink_try(struct shrink *s, struct sim_plan *candidate)
 
 /* ---- The first ------------------------------------------------------------------------------ */
 
-/* The target from the first run: among the checks with this name, the one that was violated or got
- * stuck first; NULL: none. */
-static const struct sim_plan_check *first_finding(const struct sim_world *world, const char *check)
-{
-    const struct sim_plan *plan = sim_world_plan(world);
-    const struct sim_plan_check *found = NULL;
-    uint64_t first = UINT64_MAX;
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        if (state->violated && state->event < first && sim_check_is_called(plan, c, check)) {
-            found = c;
-            first = state->event;
-        }
-    }
-    return found;
-}
-
 /* All bounds but the one that is to stay violated. */
 static void leave_out_bounds(struct sim_plan *plan, const struct sim_plan_check *target)
 {
@@ -300,22 +266,15 @@ bool shrink_first(struct shrink *s, const struct sim_plan *plan, uint64_t seed, 
         (void)snprintf(s->problem, sizeof s->problem, "%s", s->runner.problem);
         return false;
     }
-    const struct sim_plan_check *found = first_finding(world, check);
+    const struct sim_plan_check *found = outcome_first_violated(world, check);
     if (!found) {
         if (sim_world_limit(world) != SIM_LIMIT_NONE) {
             sim_world_stop_text(world, s->problem);
         }
         return false;
     }
-    const struct sim_check_state *state = sim_world_check(world, found->group, found->check);
-    s->target =
-        (struct shrink_target){.check = sim_check_name(plan, found->group, found->check),
-                               .starts = sim_check_is_bound(found->check) && has_started(world),
-                               .verdict = verdict_of(state)};
-    if (found->check == SIM_CHECK_CRASH_FREE) {
-        (void)snprintf(s->target.crash, sizeof s->target.crash, "%s",
-                       state->detail + state->reason_at);
-    }
+    s->target = outcome_failure_of(world, found);
+    s->starts = sim_check_is_bound(found->check) && has_started(world);
     s->runner.hunted = s->target.check.text;
     s->failure.steps = sim_world_steps(world);
     s->original_seed = seed;

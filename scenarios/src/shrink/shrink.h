@@ -12,6 +12,7 @@
 #ifndef SCENARIOS_SHRINK_H
 #define SCENARIOS_SHRINK_H
 
+#include "scenarios/src/run/outcome.h"
 #include "scenarios/src/run/runner.h"
 #include "scenarios/src/scenario.h"
 
@@ -25,14 +26,6 @@ struct shrink_size {
     uint64_t duration_ns;
 };
 
-/* The failure that must stay the same. */
-struct shrink_target {
-    bool starts;                 /* It is a bound, and the cluster worked before it failed. */
-    struct sim_check_name check; /* Good for every plan that still has its group. */
-    uint32_t verdict;            /* SIM_VIOLATED, or SIM_STUCK of what demands progress. */
-    char crash[SIM_DETAIL_MAX];  /* crash_free: the node's message; else "". */
-};
-
 /* The failure of a plan. */
 struct shrink_failure {
     uint64_t at_ns;
@@ -43,7 +36,8 @@ struct shrink_failure {
 
 struct shrink {
     struct runner runner;
-    struct shrink_target target;
+    struct outcome_failure target; /* It must stay the same. */
+    bool starts;          /* The target is a bound, and the cluster worked before it failed. */
     struct sim_plan best; /* Its seed is the one it fails with. */
     struct shrink_failure failure;
     const struct scenario *original;

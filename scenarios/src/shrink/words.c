@@ -56,8 +56,9 @@ static void write_source(const struct shrink *s, char *text, size_t text_size)
 {
     char was[160];
     size_words(&s->before, was, sizeof was);
-    int used = snprintf(text, text_size, "Shrunk from %.300s, seed %" PRIu64, s->original->file,
-                        s->original_seed);
+    const char *file = s->original->file;
+    int used = snprintf(text, text_size, "Shrunk from %.300s, seed %" PRIu64,
+                        file[0] == '/' ? strrchr(file, '/') + 1 : file, s->original_seed);
     for (size_t i = 0; i < s->set_count; i++) {
         used += snprintf(text + used, text_size - (size_t)used, ", --set %.120s", s->sets[i]);
         if (used > (int)text_size / 2) {
@@ -205,7 +206,7 @@ static bool try_loss(struct shrink *s)
 
 bool shrink_tidy(struct shrink *s)
 {
-    bool changed = !s->target.starts && try_loss(s); /* More loss is a new cause. */
+    bool changed = !s->starts && try_loss(s); /* More loss is a new cause. */
     while (try_plan(s, links_into_topology)) {
         changed = true;
     }

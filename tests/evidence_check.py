@@ -1,0 +1,285 @@
+"""No all-clear without evidence, the violations that a scenario accepts, and the same failure.
+
+Prints TAP. The program is $FALLACY. tests/servers/servers_check.py has the cases that need a server.
+"""
+
+import json
+import os
+import subprocess
+from pathlib import Path
+from xml.etree import ElementTree
+
+import tap
+
+ROOT = Path(__file__).resolve().parent.parent
+PROGRAM = os.path.abspath(os.environ["FALLACY"])
+RAFT = {"kind": "raft", "name": "n", "count": 3}
+CLIENTS = {"think": "50ms", "timeout": "200ms", "operations": {"read": 1, "write": 1}}
+CUT_OFF = {"at": "0s", "partition": ["clients", "n"]}
+NEVER = {"when": {"fact": "term", "at_least": 1000}, "crash": "n1"}
+UNSENT = {"from": "n1", "to": "n2", "ordinal": 1000000, "drop": True}
+SENT = {"from": "n1", "to": "n3", "ordinal": 1, "drop": True}
+
+
+def fallacy(*words, code=0):
+    done = subprocess.run([PROGRAM, *map(str, words)], capture_output=True, text=True, timeout=100,
+                          check=False)
+    assert done.returncode == code, f"{words}: exit code {done.returncode}\n{done.stdout[:2000]}{done.stderr}"
+    return json.loads(done.stdout) if "--json" in words else done.stdout
+
+
+def save(base, **keys):
+    """A key that is None is left out."""
+    Path("s.json").write_text(json.dumps({k: v for k, v in {**base, **keys}.items() if v is not None}))
+    return "s.json"
+
+
+def raft(**keys):
+    return save({"title": "t", "why": "w", "duration": "2s", "nodes": [RAFT], "clients": [CLIENTS],
+                 "checks": ["election_safety"]}, **keys)
+
+
+# ---- Gaps
+
+
+def assert_gaps(text, result, gaps):
+    """Each of `gaps` is a kind and a part of its text."""
+    assert len(result["gaps"]) == len(gaps), result["gaps"]
+    for gap, (kind, part) in zip(result["gaps"], gaps, strict=True):
+        assert gap["kind"] == kind and part in gap["text"], gap
+    lines = [line for line in text.splitlines() if line.startswith("Not tested:")]
+    assert lines == [f"Not tested: {gap['text']}." for gap in result["gaps"]], text
+    assert set(lines) <= set(text.splitlines()[:5 + len(lines)]), text
+
+
+def judged(file, *gaps, code):
+    """Requires the same gaps and exit code of run, sweep and test, in all forms of their output."""
+    for words in (["run", file], ["sweep", file, "--seeds", "1..3", "--junit", "sweep.xml"]):
+        text, result = fallacy(*words, code=code), fallacy(*words, "--json", code=code)
+        assert_gaps(text, result, gaps)
+        assert result["met"] == (code == 0) and ("Inconclusive" in text) == (code == 1), text
+        assert not gaps or "Every expectation was met" not in text, text
+    words = ["test", save(json.loads(Path(file).read_text()), seeds=3), "--junit", "test.xml"]
+    text, [result] = fallacy(*words, code=code), fallacy(*words, "--json", code=code)["tests"]
+    assert_gaps(text, result, gaps)
+    assert result["verdict"] == text.split()[0] == ("vacuous" if code else "passed"), text
+    for report in ("sweep.xml", "test.xml"):
+        suite = next(ElementTree.parse(report).iter("testsuite"))
+        failures = [failure.get("message") for failure in suite.iter("failure")]
+        assert len(failures) == int(suite.get("failures")) == code, failures
+        assert all(gaps[0][1] in failure for failure in failures), failures
+        assert int(suite.get("tests")) == len(suite.findall("testcase"))
+
+
+def test_a_run_with_evidence_has_no_gap():
+    file = raft(faults=[{"at": "1s", "crash": "n1"}], fates=[SENT])
+    assert "Every expectation was met." in fallacy("run", file)
+    judged(file, code=0)
+
+
+def test_no_check_was_tested():
+    judged(raft(checks=["snapshot_safety"]), ("nothing_tested", "no check was tested"), code=1)
+    judged(raft(checks=[]), ("nothing_tested", "no check was on"), code=0)
+
+
+def test_no_operation_succeeded():
+    file = raft(faults=[CUT_OFF])
+    assert "  holds " not in fallacy("run", file, code=1)
+    judged(file, ("nothing_tested", "no operation of n succeeded"), code=1)
+
+
+def test_reads_and_writes_each_need_an_answer():
+    for first, second in (("write", "read"), ("read", "write")):
+        values = {"write": {"key": 1, "value": 1}, "read": {"key": 1}}
+        script = [{"at": "1s", first: values[first]}, {"at": "3s", second: values[second]}]
+        file = raft(duration="6s", clients=[{"timeout": "200ms", "script": script}],
+                    faults=[{**CUT_OFF, "at": "2.9s"}])
+        judged(file, ("nothing_tested", f"no {second} of n succeeded"), code=1)
+    judged(raft(clients=[{**CLIENTS, "operations": {"write": 1}}]), code=0)
+
+
+def test_the_write_of_a_check_is_no_evidence():
+    file = raft(faults=[{**CUT_OFF, "for": "3s"}], checks=["liveness"],
+                clients=[{"attempts": 1, "script": [{"at": "1s", "write": {"key": 1, "value": 1}}]}])
+    judged(file, ("nothing_tested", "no operation of n succeeded"), code=1)
+
+
+def test_a_limit_may_state_the_evidence():
+    gap = ("nothing_tested", "no operation of n succeeded")
+    judged(raft(faults=[CUT_OFF], expect={"operations_ok": 0}), code=0)
+    judged(raft(faults=[CUT_OFF], expect_over_seeds={"operations_ok": {"max": "<= 0"}}), code=0)
+    judged(raft(faults=[CUT_OFF], expect={"messages_sent": ">= 1"}), gap, code=0)
+    judged(raft(faults=[CUT_OFF], expect={"messages_sent": "<= 100000"}), gap, code=1)
+
+
+def test_another_system_gives_no_evidence():
+    file = raft(nodes=[RAFT, {**RAFT, "name": "m"}], faults=[CUT_OFF],
+                clients=[{**CLIENTS, "target": "n"}, {**CLIENTS, "target": "m"}])
+    judged(file, ("nothing_tested", "no operation of n succeeded"), code=1)
+
+
+def test_a_fault_never_took_effect():
+    for faults, reason in [
+        ([NEVER], "its condition was never met"),
+        ([{"at": "0s", "crash": "leader"}], "it selected no node"),
+        ([{"at": "1s", "before": "truncate", "crash": "n1"}], "did not make that call"),
+    ]:
+        judged(raft(faults=faults), ("no_effect", reason), code=1)
+    down = [{"at": "1s", "crash": "n1"}, {"at": "1.5s", "pause": "n1"}]
+    judged(raft(faults=down), ("no_effect", "its nodes were down"), code=0)
+
+
+def test_a_limit_on_faults_accepts_one_without_effect():
+    gap = ("no_effect", 'the fault "crash"')
+    for measure in ("faults", "faults_crash"):
+        judged(raft(faults=[NEVER], expect={measure: "<= 1"}), gap, code=0)
+    judged(raft(faults=[NEVER], expect={"operations_ok": ">= 1"}), gap, code=1)
+
+
+def test_one_fate_must_take_effect():
+    gap = ("no_effect", "message 1000000 from n1 to n2")
+    judged(raft(fates=[UNSENT]), gap, code=1)
+    judged(raft(fates=[SENT, UNSENT]), gap, code=0)
+
+
+def test_seeds_have_a_gap_only_if_all_have_it():
+    file = raft(faults=[{"at": "0s..600ms", "crash": "leader", "for": "100ms"}])
+    runs = [subprocess.run([PROGRAM, "run", file, "--seed", str(seed)], capture_output=True, check=False)
+            for seed in range(1, 13)]
+    assert {run.returncode for run in runs} == {0, 1}
+    for jobs in (1, 2):
+        assert fallacy("sweep", file, "--seeds", "1..12", "--jobs", jobs, "--json")["gaps"] == []
+
+
+def test_a_demonstrated_failure_accepts_gaps():
+    judged(save(LOST_ENTRY, faults=[*LOST_ENTRY["faults"], NEVER]), ("no_effect", "never met"), code=0)
+
+
+def test_a_hunt_without_evidence_is_inconclusive():
+    for faults, gaps in (([], []), ([NEVER], [("no_effect", "never met")])):
+        words = ["hunt", save({"nodes": [RAFT], "faults": faults}), "--seeds", "1..4", "--out", "found"]
+        text, result = fallacy(*words, code=len(gaps)), fallacy(*words, "--json", code=len(gaps))
+        assert_gaps(text, result, gaps)
+        assert result["findings"] == [] and ("Inconclusive" in text) == bool(gaps), text
+
+
+def test_confirm_needs_answers_but_not_every_fault():
+    fallacy("run", save(LOST_ENTRY, checks=["leader_completeness"], expect=None), "--out", "r.db", code=1)
+    for more, gaps, verdict in [
+        ([], [], "fixed"),
+        ([NEVER], [("no_effect", "never met")], "fixed"),
+        ([CUT_OFF], [("nothing_tested", "no operation of n succeeded")], "unknown"),
+    ]:
+        words = ["confirm", "r.db", "--futures", 4, "--set", "nodes[0].bugs=[]",
+                 "--set", f"faults={json.dumps(LOST_ENTRY['faults'] + more)}"]
+        code = int(verdict != "fixed")
+        text, result = fallacy(*words, code=code), fallacy(*words, "--json", code=code)
+        assert_gaps(text, result, gaps)
+        assert result["verdict"] == verdict and ("Fixed" in text) == (code == 0), text
+
+
+# ---- Violations that a scenario accepts without naming them
+
+LOST_ENTRY = {**json.loads((ROOT / "scenarios/bugs/R07_ack_before_fsync.json").read_text()),
+              "checks": None, "expect": {"acked_durable": "violated"}}
+CLOCKS = {"kind": "clocks", "name": "p", "count": 4}
+
+
+def unmet(file, accepted=()):
+    """The names of the checks that fail the run. Those in `accepted` must be violated, and not fail it."""
+    done = subprocess.run([PROGRAM, "run", file, "--json"], capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), done.stderr
+    checks = {check["name"]: check for check in json.loads(done.stdout)["checks"]}
+    names = {name for name, check in checks.items() if not check["met"]}
+    code = int(bool(names))
+    assert done.returncode == code
+    text = fallacy("run", file, code=code)
+    assert ("An expectation was NOT met" in text) == bool(names), text
+    for name in accepted:
+        assert checks[name]["verdict"] == "violated" and name not in names, checks[name]
+        assert any(name in line and "accepted" in line for line in text.splitlines()), text
+    fallacy("sweep", file, "--seeds", "1..1", code=code)
+    return names
+
+
+def test_an_expected_violation_covers_its_effects():
+    for verdict in ("violated", "sometimes"):
+        assert not unmet(save(LOST_ENTRY, expect={"acked_durable": verdict}), ["leader_completeness"])
+    assert "leader_completeness" in unmet(save(LOST_ENTRY, expect=None))
+
+
+def test_a_violation_that_does_not_happen_covers_nothing():
+    for expect in ({"election_safety": "sometimes"}, {"election_safety": "violated"}):
+        assert "leader_completeness" in unmet(save(LOST_ENTRY, expect=expect))
+
+
+def test_a_check_that_the_scenario_names_is_not_covered():
+    expect = {"acked_durable": "violated", "leader_completeness": "holds"}
+    assert unmet(save(LOST_ENTRY, expect=expect)) == {"leader_completeness"}
+    assert unmet(save(LOST_ENTRY, checks=["acked_durable", "leader_completeness"])) == {"leader_completeness"}
+
+
+def test_another_system_is_not_covered():
+    file = save(LOST_ENTRY, nodes=[*LOST_ENTRY["nodes"], CLOCKS],
+                clients=[{**LOST_ENTRY["clients"][0], "target": "n"}])
+    assert {name.split(".")[-1] for name in unmet(file)} >= {"lamport_converse"}
+    assert not any("leader_completeness" in name for name in unmet(file))
+
+
+def clocks(expect, **group):
+    return raft(nodes=[{**CLOCKS, **group}], clients=None, checks=None, expect=expect)
+
+
+def test_a_chosen_check_accepts_the_trade_offs_of_its_model():
+    assert not unmet(clocks({"vector_order": "holds"}), accepted=["lamport_converse"])
+    for expect in (None, {"ordered_pairs": ">= 1"}, {"crash_free": "holds"},
+                   {"vector_order": "holds", "lamport_converse": "holds"}):
+        assert "lamport_converse" in unmet(clocks(expect)), expect
+
+
+def test_a_planted_bug_has_no_trade_offs():
+    assert "lamport_converse" in unmet(clocks({"vector_order": "holds"}, bugs=["naive_hybrid_clock"]))
+
+
+# ---- Measures and saved files
+
+
+def test_the_operations_of_a_check_count_in_no_measure():
+    shop = {"warehouses": "store", "payments": "bank", "idempotency_keys": False}
+    file = raft(
+        duration="3s", checks=None, topology={"links": [{"latency": "10ms", "transport": "datagram"}]},
+        nodes=[{"kind": "shop", "name": "shop", "config": shop}, {"kind": "warehouse", "name": "store"},
+               {"kind": "payments", "name": "bank"}],
+        clients=[{"target": "shop", "timeout": "5s",
+                  "script": [{"at": "100ms", "buy": {"item": 1, "count": 2}}]}],
+        fates=[{"from": "bank", "to": "shop", "message": "charged", "ordinal": 1, "drop": True}],
+        expect={"no_double_charge": "violated"})
+    for words in ([], ["--set", "checks=[]"]):
+        metrics = fallacy("run", file, "--json", *words)["metrics"]
+        assert (metrics["operations"], metrics["charges"]) == (1, 2), metrics
+
+
+def test_the_write_of_liveness_counts_in_no_measure():
+    file = raft(clients=[{"script": [{"at": "1s", "write": {"key": 1, "value": 1}}]}])
+    without = fallacy("run", file, "--json")["metrics"]
+    result = fallacy("run", file, "--json", "--set", 'checks=["liveness"]')
+    assert [check["verdict"] for check in result["checks"]] == ["holds"]
+    for name in ("operations", "operations_ok", "attempts", "acked", "latency_max_ns", "latency_p50_ns"):
+        assert result["metrics"][name] == without[name], name
+
+
+def test_saved_files_keep_their_failure_in_another_folder():
+    os.makedirs("first/found")
+    Path("first/rtt.csv").write_text("from,a\na,2\n")
+    topology = {**LOST_ENTRY["topology"], "regions": "rtt.csv", "zones": {"z": "a"}}
+    os.rename(save(LOST_ENTRY, topology=topology), "first/s.json")
+    fallacy("shrink", "first/s.json", "--out", "first/small.json")
+    fallacy("shrink", "first/s.json", "--test", "--budget", 100000, "--out", "first/found/test.json")
+    os.rename("first", "second")
+    checks = fallacy("run", "second/small.json", "--json")["checks"]
+    assert {check["name"]: check["verdict"] for check in checks}["acked_durable"] == "violated"
+    [test] = fallacy("test", "second/found", "--json", code=1)["tests"]
+    assert test["verdict"] == "failed" and test["failures"][0]["check"] == "acked_durable", test
+
+
+tap.run(globals())
