@@ -66,7 +66,8 @@ const struct command commands[] = {
             "the settings that the scenario leaves open, within what the node kinds promise to survive.",
         "Each finding is saved as a file for `test`, with a shrunk scenario, an explanation and a "
             "page. That takes time in addition to --for. Ctrl-C keeps the failing run of each finding.",
-        "The exit code is 1 if there is a finding, and 2 if the system does not work without faults."),
+        "The exit code is 1 if there is a finding or a fault was never tested, and 2 if the system "
+            "does not work without faults."),
      NULL, command_hunt, true},
     {running, "test", "FILE_OR_FOLDER... [OPTION]...",
      "Runs saved regression tests.",

@@ -106,8 +106,8 @@ def test_the_write_of_a_check_is_no_evidence():
 
 def test_a_limit_may_state_the_evidence():
     gap = ("nothing_tested", "no operation of n succeeded")
-    judged(raft(faults=[CUT_OFF], expect={"operations_ok": 0}), code=0)
-    judged(raft(faults=[CUT_OFF], expect_over_seeds={"operations_ok": {"max": "<= 0"}}), code=0)
+    judged(raft(faults=[CUT_OFF], expect={"operations_ok": 0}), gap, code=0)
+    judged(raft(faults=[CUT_OFF], expect_over_seeds={"operations_ok": {"max": "<= 0"}}), gap, code=0)
     judged(raft(faults=[CUT_OFF], expect={"messages_sent": ">= 1"}), gap, code=0)
     judged(raft(faults=[CUT_OFF], expect={"messages_sent": "<= 100000"}), gap, code=1)
 
@@ -176,6 +176,31 @@ def test_confirm_needs_answers_but_not_every_fault():
         text, result = fallacy(*words, code=code), fallacy(*words, "--json", code=code)
         assert_gaps(text, result, gaps)
         assert result["verdict"] == verdict and ("Fixed" in text) == (code == 0), text
+
+
+def test_confirm_needs_answers_also_if_the_violation_is_expected():
+    fallacy("run", save(LOST_ENTRY), "--out", "r.db")
+    result = fallacy("confirm", "r.db", "--futures", 4, "--set", "nodes[0].bugs=[]", "--json",
+                     "--set", f"faults={json.dumps([*LOST_ENTRY['faults'], CUT_OFF])}", code=1)
+    assert result["verdict"] == "unknown" and result["gaps"][0]["kind"] == "nothing_tested", result
+
+
+def test_a_lab_names_the_gaps_of_each_cell():
+    file = raft(faults=[NEVER], expect_over_seeds={"election_safety": {"holds": ">= 50%"}})
+    words = ["lab", file, "--seeds", "1..2", "--vary", "faults[0].when.at_least=1,1000"]
+    assert fallacy(*words, code=1).count("Not tested:") == 1
+    assert [len(cell["gaps"]) for cell in fallacy(*words, "--json", code=1)["cells"]] == [0, 1]
+
+
+def test_a_read_of_nil_after_a_write_is_no_all_clear():
+    def operation(f, asked, result):
+        return (f"{{:process 0, :type :invoke, :f :{f}, :value {asked}}}\n"
+                f"{{:process 0, :type :ok, :f :{f}, :value {result}}}\n")
+
+    healthy, empty = operation("write", 1, 1) + operation("read", "nil", 1), operation("read", "nil", "nil")
+    for text, code, verdict in (empty + healthy, 0, "holds"), (healthy + empty, 1, "unknown"):
+        Path("h.edn").write_text(text)
+        assert fallacy("check", "h.edn", "--json", code=code)["files"][0]["verdict"] == verdict
 
 
 # ---- Violations that a scenario accepts without naming them

@@ -134,6 +134,33 @@ static void weigh(const struct sim_history *h, struct check_answer *answer)
     check_weigh(evidence, answer);
 }
 
+/* As in Knossos, a read of nil matches any value. It may also mean that the value is lost, so a
+ * history that holds only for that reason is not known to hold. This changes the history. */
+static void doubt_nil_reads(const struct check_file *file, const struct sim_model *model,
+                            struct sim_history *h, struct check_answer *answer)
+{
+    bool any = false;
+    for (size_t i = 0; h->object == SIM_OBJECT_REGISTER && i < h->count; i++) {
+        struct sim_history_operation *o = &h->operations[i];
+        if (o->action == SIM_ACTION_READ && o->outcome == SIM_OUTCOME_OK &&
+            o->result == SIM_VALUE_UNKNOWN) {
+            o->result = SIM_VALUE_NIL;
+            any = true;
+        }
+    }
+    struct sim_consistency_result strict = {.verdict = SIM_HOLDS};
+    if (any) {
+        model->check(h, &file->budget, &strict);
+    }
+    if (strict.verdict == SIM_VIOLATED) {
+        gaps_add(&answer->gaps, GAP_NOT_UNDERSTOOD,
+                 "reads that returned nil. If nil means that there was no value, the history "
+                 "violates the model: %.250s",
+                 strict.detail);
+    }
+    sim_consistency_result_release(&strict);
+}
+
 static enum sim_status judge(const struct check_file *file, const struct sim_model *model,
                              struct check_answer *answer)
 {
@@ -157,6 +184,9 @@ static enum sim_status judge(const struct check_file *file, const struct sim_mod
     if (status == SIM_OK) {
         answer->type = sim_object_names[history.object];
         model->check(&history, &file->budget, &answer->result);
+        if (answer->result.verdict == SIM_HOLDS) {
+            doubt_nil_reads(file, model, &history, answer);
+        }
         weigh(&history, answer);
         if (answer->result.verdict == SIM_VIOLATED &&
             !tell_initial(file, model, &history, &answer->result) &&

@@ -14,11 +14,11 @@ static const uint64_t leads_ns[] = {10 * SIM_MS, 100 * SIM_MS, SIM_S, 10 * SIM_S
 static bool has_evidence(const struct confirm_request *r, const struct sim_world *world)
 {
     struct gaps gaps = {0};
-    bool tested = !sim_world_ended_early(world);
-    if (r->scenario && !evidence_gaps_of_run(r->scenario, world, &gaps)) {
-        tested &= gaps.items[0].kind != GAP_NOTHING_TESTED;
+    if (r->scenario) {
+        (void)evidence_gaps_of_run(r->scenario, world, &gaps);
     }
-    return tested;
+    return !sim_world_ended_early(world) &&
+           (gaps.count == 0 || gaps.items[0].kind != GAP_NOTHING_TESTED);
 }
 
 /* Count a run by its result for the check. */

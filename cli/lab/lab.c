@@ -242,6 +242,9 @@ static char *findings_of(const struct lab *lab, const struct sim_plan *plan,
     }
     if (stream) {
         sweep_print_limits(result, "  ", stream);
+        for (uint32_t i = 0; i < result->gaps.count; i++) {
+            fprintf(stream, "  Not tested: %s.\n", result->gaps.items[i].text);
+        }
     }
     return close_lines(stream, &lines);
 }
@@ -268,6 +271,8 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
     lab->interrupted |= result.interrupted;
     lab->cells[lab->cell].hash = result.hash;
     lab->cells[lab->cell].unmet = unmet_demands(scenario, result.over_seeds);
+    lab->cells[lab->cell].gaps = result.gaps;
+    lab->cells[lab->cell].conclusive = result.conclusive;
     lab->cells[lab->cell].limited = result.limited;
     memcpy(lab->cells[lab->cell].limit_detail, result.limit_detail, SIM_DETAIL_MAX);
     lab->cells[lab->cell].findings = findings_of(lab, &scenario->plan, &result);

@@ -22,8 +22,10 @@ struct lab_cell {
     char *unmet;            /* Unmet demands on all seeds together, a line each; or NULL. */
     char *findings;         /* The same of checks with unexpected verdicts. */
     uint64_t violations[LAB_VIOLATED_MAX]; /* Seeds, for each of the lab's `violated`. */
-    uint64_t limited;                      /* Seeds that reached a limit, */
-    char limit_detail[SIM_DETAIL_MAX];     /* and how far the first of them got. */
+    struct gaps gaps;
+    bool conclusive;
+    uint64_t limited;                  /* Seeds that reached a limit, */
+    char limit_detail[SIM_DETAIL_MAX]; /* and how far the first of them got. */
 };
 
 struct lab {

@@ -93,7 +93,9 @@ static void print_medians(const struct lab *lab, void *stream)
     table_set(&t, 0, lab->axis_count, "met");
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         const struct lab_cell *c = &lab->cells[cell];
-        if (lab->over_seeds) {
+        if (!c->conclusive && !c->unmet) {
+            table_set(&t, cell + 1, lab->axis_count, "not tested");
+        } else if (lab->over_seeds) {
             table_set(&t, cell + 1, lab->axis_count, "%s", c->unmet ? "no" : "yes");
         } else {
             table_set(&t, cell + 1, lab->axis_count, "%" PRIu64 "/%" PRIu64, c->met, c->done);
@@ -335,6 +337,7 @@ static cJSON *cell_json(const struct lab *lab, uint32_t cell)
     result_json_text(object, "limit_detail", lab->cells[cell].limit_detail);
     result_json_hash(object, "hash", lab->cells[cell].hash);
     (void)cJSON_AddBoolToObject(object, "over_seeds_met", !lab->cells[cell].unmet);
+    gaps_json(&lab->cells[cell].gaps, object);
     cJSON *measures = cJSON_AddObjectToObject(object, "measures");
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         const struct sample s = lab_sample(lab, cell, m, cell);

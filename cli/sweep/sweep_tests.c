@@ -85,7 +85,8 @@ static bool load_test(struct scenario *scenario, const char *file, const struct 
         return false;
     }
     return scenario->seeds > 0 ||
-           errors_add("--seeds is missing, and %s has no \"seeds\"; for example: --seeds 1..200",
+           errors_add("%s has no \"seeds\", so it is not a regression test. To run it on many "
+                      "seeds, use `fallacy sweep` with --seeds, such as --seeds 1..200",
                       file);
 }
 

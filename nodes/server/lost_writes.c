@@ -39,6 +39,7 @@ struct object {
     uint32_t tries;           /* The final reads since the first that missed a write, */
     uint32_t server;          /* who answered that, */
     struct sim_moment missed; /* and when. */
+    uint32_t answers;         /* To final reads. */
     uint64_t next_ns;         /* The next round begins. */
 };
 
@@ -177,7 +178,8 @@ static void judge(struct kept *kept, struct sim_checker *checker, struct object 
         object->missed = sim_checker_moment(checker);
     }
     object->tries += answered || object->tries > 0;
-    if (complete || object->tries > ROUNDS * nodes) {
+    object->answers += answered;
+    if (complete || (object->tries > ROUNDS * nodes && object->answers > ROUNDS)) {
         conclude(kept, checker, object);
     } else if (object->tries > 1 && (object->tries - 1) % nodes == 0) {
         object->next_ns = sim_checker_now_ns(checker) + ROUND_NS;
@@ -254,7 +256,7 @@ void server_kept_finish(void *state, struct sim_checker *checker)
 {
     struct kept *kept = state;
     for (struct object *object = kept->objects; object; object = object->next) {
-        if (object->due && object->tries > sim_checker_nodes(checker)) {
+        if (object->due && object->tries > sim_checker_nodes(checker) && object->answers > 1) {
             conclude(kept, checker, object); /* There was time for one round only. */
         }
     }

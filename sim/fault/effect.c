@@ -338,8 +338,8 @@ static enum sim_miss miss_of(const struct sim_env *env, const struct sim_fault *
                : is_read_at_start(env->kind, f->index) ? SIM_MISS_RESTART
                                                        : SIM_STRUCK;
     }
-    const bool needs_process =
-        f->kind == SIM_FAULT_PAUSE || f->kind == SIM_FAULT_COMMAND || f->kind == SIM_FAULT_STARVE;
+    const bool needs_process = f->kind == SIM_FAULT_PAUSE || f->kind == SIM_FAULT_KILL ||
+                               f->kind == SIM_FAULT_COMMAND || f->kind == SIM_FAULT_STARVE;
     return needs_process && !env->up ? SIM_MISS_DOWN : SIM_STRUCK;
 }
 

@@ -474,7 +474,7 @@ Test(hunt, reports_bad_input)
     write_system(RAFT);
     EXPECT_EXIT(2, "hunt $D/s.json --for 10", "--for");
     EXPECT_EXIT(2, "hunt $D/s.json --out $D/s.json", "cannot be written");
-    EXPECT_EXIT(2, "sweep scenarios/bugs/swarm_general.json", "--seeds is missing");
+    EXPECT_EXIT(2, "sweep scenarios/bugs/swarm_general.json", "has no \"seeds\"", "--seeds 1..200");
     shell("mkdir $D/empty");
     EXPECT_EXIT(2, "sweep $D/empty", "has no .json file");
 }

@@ -102,8 +102,8 @@ static void give_up(struct sim_env *env, const struct sim_event *event)
 static bool same_crash(const char *a, const char *b)
 {
     struct outcome_failure failures[2] = {{.quotes = true}, {.quotes = true}};
-    (void)snprintf(failures[0].detail, sizeof failures[0].detail, "%s", a);
-    (void)snprintf(failures[1].detail, sizeof failures[1].detail, "%s", b);
+    (void)snprintf(failures[0].detail, sizeof failures[0].detail, "east failed: %s", a);
+    (void)snprintf(failures[1].detail, sizeof failures[1].detail, "west failed: %s", b);
     return outcome_same_failure(&failures[0], &failures[1]);
 }
 

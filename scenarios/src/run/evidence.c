@@ -193,19 +193,18 @@ bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, uin
     static const char *const of_faults[] = {"faults", "faults_", NULL};
     const struct sim_plan *plan = &scenario->plan;
     const char *where = runs > 1 ? " in any run" : "";
-    const bool demonstrates = demonstrates_failure(plan);
     bool unanswered = false;
     if (evidence[0]) {
         gaps_add(gaps, GAP_NOTHING_TESTED, "no check was %s%s", plan->check_count ? "tested" : "on",
                  where);
     }
-    for (uint32_t g = 0; g < plan->group_count && !demonstrates && !limits(scenario, of_service);
-         g++) {
+    for (uint32_t g = 0; g < plan->group_count; g++) {
         unanswered |= add_unanswered(plan, g, &evidence[1 + 2 * g], where, gaps) &&
-                      !demands_activity(plan, g) && !serves_others(plan, g, evidence);
+                      !limits(scenario, of_service) && !demands_activity(plan, g) &&
+                      !serves_others(plan, g, evidence);
     }
     const bool ineffective = add_ineffective(plan, &evidence[faults_at(plan)], where, gaps);
-    return demonstrates || plan->check_count == 0 ||
+    return demonstrates_failure(plan) || plan->check_count == 0 ||
            (!evidence[0] && !unanswered && (!ineffective || limits(scenario, of_faults)));
 }
 

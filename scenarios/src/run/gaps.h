@@ -1,5 +1,6 @@
 /* Gaps in the evidence of a result. Every command that judges follows one rule: it prints the gaps
- * before its verdict, adds them to --json, and gives no all-clear if there is any. */
+ * before its verdict, adds them to --json, and gives no all-clear for one that the scenario
+ * does not accept. */
 #ifndef SCENARIOS_GAPS_H
 #define SCENARIOS_GAPS_H
 

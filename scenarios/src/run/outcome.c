@@ -113,8 +113,11 @@ static bool is_digit(char c)
     return c && strchr(digits, c);
 }
 
+/* The first word names the node, and does not count. */
 static bool is_same_message(const char *a, const char *b)
 {
+    a += strcspn(a, " ");
+    b += strcspn(b, " ");
     for (char before = ' ';; before = *a++, b++) {
         if ((is_digit(*a) || is_digit(*b)) && !is_digit(before) && before != ':') {
             a += strspn(a, digits);
