@@ -5,7 +5,9 @@ Prints TAP. The program is $FALLACY. tests/servers/servers_check.py has the case
 
 import json
 import os
+import sqlite3
 import subprocess
+from contextlib import closing
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -190,6 +192,23 @@ def test_a_lab_names_the_gaps_of_each_cell():
     words = ["lab", file, "--seeds", "1..2", "--vary", "faults[0].when.at_least=1,1000"]
     assert fallacy(*words, code=1).count("Not tested:") == 1
     assert [len(cell["gaps"]) for cell in fallacy(*words, "--json", code=1)["cells"]] == [0, 1]
+
+
+def test_merge_keeps_only_the_gaps_that_all_parts_have():
+    def merged(faults, *codes):
+        for part, code in enumerate(codes[:2]):
+            Path(f"{part}.db").unlink(missing_ok=True)
+            fallacy("sweep", raft(faults=faults), "--seeds", "1..3", "--shard", f"{part}/2",
+                    "--out", f"{part}.db", code=code)
+        Path("all.db").unlink(missing_ok=True)
+        return fallacy("merge", "all.db", "0.db", "1.db", code=codes[2])
+
+    assert merged([NEVER], 1, 1, 1).startswith("Not tested: the fault")
+    assert "never took effect" in fallacy("show", "all.db")
+    with closing(sqlite3.connect("1.db", isolation_level=None)) as db:
+        db.execute("delete from over_seeds")
+    assert "Not tested" not in fallacy("merge", "other.db", "0.db", "1.db")
+    assert "Not tested" not in merged([], 0, 0, 0)
 
 
 def test_a_read_of_nil_after_a_write_is_no_all_clear():

@@ -343,7 +343,7 @@ static void find_gaps(struct hunt_search *s, struct board *board)
     }
     s->conclusive = s->gaps.count == 0;
     if (runs > 0 && s->cause_count == 0) {
-        s->conclusive &= evidence_gaps(&s->system->stated, board->evidence, runs, &s->gaps);
+        s->conclusive &= evidence_gaps(&s->system->stated, board->evidence, true, &s->gaps);
     }
 }
 

@@ -357,8 +357,8 @@ static bool find_gaps(struct sweep *sweep, uint64_t count)
                  "%" PRIu64 " of %" PRIu64 " seeds, because a worker process died", lost, count);
     }
     const bool judges = sweep->judged > 0 && result->others_unmet == 0;
-    return (!judges || evidence_gaps(sweep->request->scenario, sweep->evidence, sweep->judged,
-                                     &result->gaps)) &&
+    return (!judges ||
+            evidence_gaps(sweep->request->scenario, sweep->evidence, true, &result->gaps)) &&
            lost == 0;
 }
 

@@ -182,6 +182,8 @@ static enum sim_status add_part(struct reading *part, const char *file, char *er
                      "insert or ignore into merged.judged select * from main.judged;"
                      "insert or ignore into merged.finding select * from main.finding;"
                      "insert or ignore into merged.measured select * from main.measured;"
+                     "delete from merged.over_seeds where value = 'not tested' "
+                     "and expected not in (select expected from main.over_seeds);"
                      "commit")) {
         return fail(part, file, error, error_bytes);
     }
@@ -242,7 +244,12 @@ static void sum_up(sqlite3 *db, struct merge *merge)
     }
     merge->failed = number(db, "select count(*) from run where not met");
     merge->inputs_unknown = number(db, inputs_unknown) > 0;
-    merge->has_over_seeds = number(db, "select count(*) from over_seeds") > 0;
+    merge->has_over_seeds =
+        number(db, "select count(*) from over_seeds where value is not 'not tested'") > 0;
+    char *untested = ask(
+        db, "select group_concat(expected, '; ') from over_seeds where value = 'not tested'", NULL);
+    snprintf(merge->untested, sizeof merge->untested, "%s", untested ? untested : "");
+    sqlite3_free(untested);
     (void)execute(db, merge->missing ? "update recording set state = 'unfinished'"
                                      : "update recording set state = 'finished'");
 }

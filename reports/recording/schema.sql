@@ -70,6 +70,7 @@ create table cell_measured (
 );
 create table over_seeds (
     -- The scenario's `expect_over_seeds`. A part of a sweep leaves them to `merge`.
+    -- A gap in the sweep's evidence is a row with the value 'not tested'.
     expected text primary key,   -- In words.
     value text,                  -- In words; NULL: not judged yet.
     met integer

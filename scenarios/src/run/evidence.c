@@ -184,7 +184,7 @@ static bool add_ineffective(const struct sim_plan *plan, const uint8_t *evidence
     return any;
 }
 
-bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, uint64_t runs,
+bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
                    struct gaps *gaps)
 {
     static const char *const of_service[] = {
@@ -192,7 +192,7 @@ bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, uin
         "read_availability_", NULL};
     static const char *const of_faults[] = {"faults", "faults_", NULL};
     const struct sim_plan *plan = &scenario->plan;
-    const char *where = runs > 1 ? " in any run" : "";
+    const char *where = many ? " in any run" : "";
     bool unanswered = false;
     if (evidence[0]) {
         gaps_add(gaps, GAP_NOTHING_TESTED, "no check was %s%s", plan->check_count ? "tested" : "on",
@@ -228,7 +228,7 @@ bool evidence_gaps_of_run(const struct scenario *scenario, const struct sim_worl
         return false;
     }
     evidence_of_run(&scenario->plan, world, evidence);
-    const bool accepted = evidence_gaps(scenario, evidence, 1, gaps);
+    const bool accepted = evidence_gaps(scenario, evidence, false, gaps);
     free(evidence);
     return accepted;
 }

@@ -20,7 +20,7 @@ void evidence_add(const struct sim_plan *plan, uint8_t *sum, uint64_t runs, cons
 
 /* Add a gap for each thing that is lacking. Returns whether the scenario accepts them all, because
  * it demonstrates a failure, or its limits or other clients give the evidence instead. */
-bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, uint64_t runs,
+bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
                    struct gaps *gaps);
 
 /* The same for one run. */
