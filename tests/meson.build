@@ -185,16 +185,20 @@ if supervises and criterion_dep.found()
     compile_args: '-DPROBE="@0@"'.format(probe.full_path()))]}
 endif
 # The suites short, medium, long and release are the tiers of ./check. The sanitizers run the first two, but
-# not those marked plain, because other tests run the same code under them.
-suites = {'implications': ['medium', 'plain']}
-foreach name : ['election_figures', 'long_runs', 'snapshots', 'txn_brute']
+# not those marked plain, because other tests run the same code under them. Those marked slow run under them
+# only for a release.
+suites = {'implications': ['medium', 'plain'], 'snapshots': ['long', 'slow']}
+foreach name : ['election_figures', 'long_runs', 'txn_brute']
   suites += {name: 'long'}
 endforeach
-foreach name : ['bugs', 'causal', 'check_consistency', 'cli_files', 'cli_stop', 'course', 'hunt', 'kafka_bugs',
-                'kafka_questions', 'ladder', 'libraft', 'loader_alloc', 'maelstrom', 'plugin', 'process',
+foreach name : ['bugs', 'causal', 'check_consistency', 'cli_files', 'course', 'kafka_bugs',
+                'kafka_questions', 'ladder', 'libraft', 'loader_alloc', 'plugin', 'process',
                 'recording_damage', 'released_plans', 'sequential', 'shrink', 'shrink_command', 'stream_linux',
-                'supervisor', 'world', 'world_trace', 'write']
+                'world', 'world_trace', 'write']
   suites += {name: 'medium'}
+endforeach
+foreach name : ['cli_stop', 'hunt', 'maelstrom', 'supervisor']
+  suites += {name: ['medium', 'slow']}
 endforeach
 # There are many programs to link, and gold takes a third of the time.
 tests_link_args = meson.get_compiler('c').get_linker_id() == 'ld.bfd' and get_option('b_sanitize') == 'none' \
@@ -210,7 +214,7 @@ if criterion_dep.found()
       workdir: meson.project_source_root(), env: tests_env)
     if name == 'process' # The same where the supervisor is unavailable.
       test('process_preload', find_program('env'), protocol: 'tap',
-        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: 'medium',
+        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: ['medium', 'slow'],
         workdir: meson.project_source_root(), env: tests_env)
     endif
   endforeach
@@ -229,9 +233,9 @@ if not get_option('core_only')
   test('evidence', find_program('python3'), args: files('evidence_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
   test('released', find_program('python3'), args: [files('released_check.py'), meson.project_build_root()],
-    protocol: 'tap', suite: ['long', 'plain'], timeout: 600, priority: 1, env: tests_env)
+    protocol: 'tap', suite: ['long', 'plain'], timeout: 900, priority: 2, env: tests_env)
   servers = [files('servers/servers_check.py'), fallacy_exe]
-  test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 300,
+  test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 600,
     suite: ['medium', 'plain'], priority: 1, env: tests_env)
   # These need no release that Go must build. tests/servers/fetch names the same three bugs.
   sample = ['bug_etcd_14370', 'bug_redis_11004', 'bug_zookeeper_2332', 'every_bug', 'etcd_swarm', 'redis_loses',

@@ -173,7 +173,7 @@ static void judge_read(uint64_t *scans, struct sim_checker *checker, const struc
     sim_checker_exercise(checker);
     if (end > limit) {
         sim_checker_violate(checker, told->node,
-                            "%s lets a consumer read %s up to %" PRId64 ", beyond the %s %" PRId64,
+                            "%s lets consumers read %s up to %" PRId64 ", beyond the %s %" PRId64,
                             sim_checker_name(checker, told->node),
                             kafka_checked_name(checker, r->partition).text, end,
                             end > committed ? "high watermark" : "last stable offset", limit);
