@@ -19,24 +19,6 @@ static void expected_text(enum units_class class, char *text, size_t size_bytes)
                                      : "\"20ppm\"");
 }
 
-/* A range in a text; a number is its own text where the class allows it. */
-static bool load_range(struct load *l, const struct json_at *at, enum units_class class,
-                       uint64_t *low, uint64_t *high)
-{
-    if (!cJSON_IsString(at->json)) {
-        const bool good = load_quantity(l, at, class, low);
-        *high = *low;
-        return good;
-    }
-    char problem[UNITS_PROBLEM_MAX];
-    const char *text = at->json->valuestring;
-    if (units_parse_range(text, class, low, high, problem)) {
-        load_error(l, at, "\"%.40s\": %s", text, problem);
-        return false;
-    }
-    return true;
-}
-
 static bool load_plain(struct load *l, const struct json_at *at, enum units_class class,
                        struct sim_dist *dist)
 {
@@ -50,8 +32,7 @@ static bool load_plain(struct load *l, const struct json_at *at, enum units_clas
         for (size_t i = 0; regions_jitters[i]; i++) {
             suggest_consider(&suggestion, regions_jitters[i]);
         }
-        load_unknown(l, at, "jitter table", &suggestion, "known: planetlab, cloud, devices");
-        return false;
+        return load_unknown(l, at, "jitter table", &suggestion, "known: planetlab, cloud, devices");
     }
     uint64_t low = 0;
     uint64_t high = 0;
@@ -116,17 +97,15 @@ static bool only_shape(struct load *l, const struct json_at *at, const char *oth
                        struct json_at *shape)
 {
     uint32_t count = 0;
-    for (const cJSON *child = at->json->child; child; child = child->next) {
-        if (strcmp(child->string, other) != 0) {
-            *shape = (struct json_at){.json = child, .parent = at, .key = child->string};
+    JSON_EACH (member, at) {
+        if (strcmp(member.key, other) != 0) {
+            *shape = member;
             count++;
         }
     }
-    if (count != 1) {
-        load_error(l, at, "expected one of constant, uniform, exponential, lognormal, pareto%s",
-                   strcmp(other, "cap") == 0 ? ", mixture, quantiles" : "");
-    }
-    return count == 1;
+    return count == 1 ||
+           load_error(l, at, "expected one of constant, uniform, exponential, lognormal, pareto%s",
+                      strcmp(other, "cap") == 0 ? ", mixture, quantiles" : "");
 }
 
 static bool load_part(struct load *l, const struct json_at *at, enum units_class class,
@@ -158,10 +137,8 @@ static bool load_mixture(struct load *l, const struct json_at *at, enum units_cl
         return false;
     }
     bool good = true;
-    for (const cJSON *json = at->json->child; json; json = json->next) {
-        const struct json_at element = json_element(at, json, dist->count);
-        good = load_part(l, &element, class, &dist->parts[dist->count]) && good;
-        dist->count++;
+    JSON_EACH (element, at) {
+        good = load_part(l, &element, class, &dist->parts[dist->count++]) && good;
     }
     return good;
 }
@@ -171,8 +148,7 @@ static bool load_quantiles(struct load *l, const struct json_at *at, enum units_
 {
     dist->kind = SIM_DIST_QUANTILES;
     if (!cJSON_IsObject(at->json)) {
-        load_expected(l, at, "an object such as {\"50%\": \"1ms\", \"99%\": \"5ms\"}");
-        return false;
+        return load_expected(l, at, "an object such as {\"50%\": \"1ms\", \"99%\": \"5ms\"}");
     }
     bool good = true;
     JSON_EACH (point, at) {
@@ -180,15 +156,13 @@ static bool load_quantiles(struct load *l, const struct json_at *at, enum units_
         uint64_t value = 0;
         char problem[UNITS_PROBLEM_MAX];
         if (dist->count == SIM_DIST_POINTS_MAX) {
-            load_error(l, at, "too many: at most %d quantiles", SIM_DIST_POINTS_MAX);
-            return false;
+            return load_error(l, at, "too many: at most %d quantiles", SIM_DIST_POINTS_MAX);
         }
         if (units_parse(point.key, UNITS_DRIFT, &ppb, problem) || ppb > 1000 * SIM_PPM) {
-            load_error_key(l, &point,
-                           "expected a quantile from \"0%%\" to \"100%%\", found "
-                           "\"%.40s\"",
-                           point.key);
-            good = false;
+            good = load_error_key(l, &point,
+                                  "expected a quantile from \"0%%\" to \"100%%\", found "
+                                  "\"%.40s\"",
+                                  point.key);
             continue;
         }
         good = load_quantity(l, &point, class, &value) && good;
@@ -236,16 +210,14 @@ bool load_distribution(struct load *l, const struct json_at *at, enum units_clas
     } else {
         char expected[200];
         expected_text(class, expected, sizeof expected);
-        load_expected(l, at, expected);
-        return false;
+        return load_expected(l, at, expected);
     }
     if (!good) {
         return false;
     }
     const char *problem = sim_dist_problem(&loaded);
     if (problem) {
-        load_error(l, at, "invalid distribution: %s", problem);
-        return false;
+        return load_error(l, at, "invalid distribution: %s", problem);
     }
     if (!has_mean(&loaded)) {
         char path[200];

@@ -21,11 +21,8 @@ static void load_people(struct load *l, const struct json_at *root)
         {"title", &s->title, true},    {"why", &s->why, true},        {"lesson", &s->lesson, false},
         {"source", &s->source, false}, {"answer", &s->answer, false},
     };
-    const struct json_at schema = json_member(root, "$schema");
     const char *unused;
-    if (schema.json) {
-        load_text(l, &schema, &unused);
-    }
+    load_key_text(l, root, "$schema", &unused);
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         struct json_at at = json_member(root, texts[i].key);
         const char *text;
@@ -79,20 +76,13 @@ static void load_sizes(struct load *l, const struct json_at *root)
         load_seed(l, &at);
     }
     load_key_count(l, root, "seeds", 1, 1000000, &l->scenario->seeds);
-    at = json_member(root, "ties");
-    uint32_t order = 0;
-    if (at.json && load_choice(l, &at, "order of ties", ties, &order)) {
-        l->plan->shuffle_ties = order == 1;
-    }
-    at = json_member(root, "healed");
-    uint32_t part = 0;
-    if (at.json && load_choice(l, &at, "part to heal", parts, &part)) {
-        l->plan->ends_all_faults = part == 1;
-    }
-    at = json_member(root, "max_events");
-    if (at.json) {
-        load_count(l, &at, 1, JSON_INTEGER_MAX, &l->plan->max_events);
-    }
+    uint32_t order = l->plan->shuffle_ties;
+    load_key_choice(l, root, "ties", "order of ties", ties, &order);
+    l->plan->shuffle_ties = order == 1;
+    uint32_t part = l->plan->ends_all_faults;
+    load_key_choice(l, root, "healed", "part to heal", parts, &part);
+    l->plan->ends_all_faults = part == 1;
+    load_key_count(l, root, "max_events", 1, JSON_INTEGER_MAX, &l->plan->max_events);
     at = json_member(root, "memory");
     uint64_t memory_bytes = 0;
     if (at.json && load_quantity(l, &at, UNITS_SIZE, &memory_bytes)) {

@@ -102,10 +102,11 @@ extern const struct load_object_info load_objects[LOAD_OBJECT_COUNT];
 
 /* ---- load_value.c ------------------------------------------------------------------------ */
 
-/* Report an error at a value; load_error_key(): at its key. Never fails. */
-__attribute__((format(printf, 3, 4))) void load_error(struct load *l, const struct json_at *at,
+/* Report an error at a value; load_error_key(): at its key. These two, load_expected() and
+ * load_unknown() return false, for the caller to pass on. */
+__attribute__((format(printf, 3, 4))) bool load_error(struct load *l, const struct json_at *at,
                                                       const char *format, ...);
-__attribute__((format(printf, 3, 4))) void load_error_key(struct load *l, const struct json_at *at,
+__attribute__((format(printf, 3, 4))) bool load_error_key(struct load *l, const struct json_at *at,
                                                           const char *format, ...);
 /* Add a line to the scenario's warnings, which do not keep it from running. */
 void load_warning(struct load *l, const char *subject, const char *message);
@@ -113,9 +114,9 @@ void load_warning(struct load *l, const char *subject, const char *message);
 void load_error_nowhere(struct load *l, const char *path, const char *message);
 
 /* "expected a duration such as "250ms", found the number 5" */
-void load_expected(struct load *l, const struct json_at *at, const char *expected);
+bool load_expected(struct load *l, const struct json_at *at, const char *expected);
 /* "there is no node kind "rafd"; did you mean "raft"?", else "; see `fallacy list nodes`". */
-void load_unknown(struct load *l, const struct json_at *at, const char *what,
+bool load_unknown(struct load *l, const struct json_at *at, const char *what,
                   const struct suggestion *suggestion, const char *otherwise);
 
 /* All following functions return false after reporting an error, and leave the value unchanged.
@@ -145,6 +146,12 @@ struct load_list { /* An array of the plan whose rows begin with their names. */
     uint32_t count;
     const char *what, *hint; /* For an unknown name; NULL: an error was reported already. */
 };
+/* The place of a name among `count` rows that begin with their names; `count` if it is not there.
+ */
+uint32_t load_find_row(const void *rows, size_t row_bytes, uint32_t count, const char *name);
+/* The same in an array of the plan, such as `node`. */
+#define LOAD_FIND(plan, what, name)                                                                \
+    load_find_row((plan)->what##s, sizeof *(plan)->what##s, (plan)->what##_count, name)
 bool load_listed(struct load *l, const struct json_at *at, const struct load_list *list,
                  uint32_t *index);
 /* The member `key`, which must be there; an error at the object if it is not. */
@@ -155,6 +162,9 @@ bool load_text(struct load *l, const struct json_at *at, const char **text); /* 
 bool load_quantity(struct load *l, const struct json_at *at, enum units_class class,
                    uint64_t *value);
 bool load_signed(struct load *l, const struct json_at *at, enum units_class class, int64_t *value);
+/* A range in a text, such as "1ms..10ms"; a number is its own text where the class allows it. */
+bool load_range(struct load *l, const struct json_at *at, enum units_class class, uint64_t *low,
+                uint64_t *high);
 bool load_probability(struct load *l, const struct json_at *at, uint32_t *ppm); /* At most 1. */
 bool load_count(struct load *l, const struct json_at *at, uint64_t minimum, uint64_t maximum,
                 uint64_t *value);
@@ -169,12 +179,16 @@ bool load_key_quantity(struct load *l, const struct json_at *object, const char 
                        enum units_class class, uint64_t *value);
 bool load_key_count(struct load *l, const struct json_at *object, const char *key, uint64_t minimum,
                     uint64_t maximum, uint64_t *value);
+bool load_key_choice(struct load *l, const struct json_at *object, const char *key,
+                     const char *what, const char *const *choices, uint32_t *value);
+bool load_key_text(struct load *l, const struct json_at *object, const char *key,
+                   const char **text);
 
-/* A new zeroed element at the end of a plan's array, whose count is at `count`; NULL (with an
- * error at `at`) if there are `limit` already or memory is out. `array_pointer` is the address
- * of the plan's pointer. */
-void *load_append(struct load *l, const struct json_at *at, void *array_pointer, uint32_t *count,
-                  uint32_t limit, size_t element_bytes);
+/* Copy `element` to the end of a plan's array, whose count is at `count`; false (with an error at
+ * `at`) if there are `limit` already or memory is out. `array_pointer` is the address of the plan's
+ * pointer. */
+bool load_append(struct load *l, const struct json_at *at, void *array_pointer, uint32_t *count,
+                 uint32_t limit, const void *element, size_t element_bytes);
 
 /* ---- distribution.c ---------------------------------------------------------------------- */
 
@@ -220,7 +234,8 @@ bool load_row(struct load *l, const struct json_at *object, const struct sim_kno
 uint32_t load_knobs(struct load *l, const struct json_at *at, const struct sim_knob *table,
                     void *knobs);
 void load_link_knobs(struct load *l, const struct json_at *at, struct sim_link_change *change);
-void load_host_knobs(struct load *l, const struct json_at *at, struct sim_host_knobs *host);
+void load_host_knobs(struct load *l, const struct json_at *object, const char *key,
+                     struct sim_host_knobs *host);
 /* "between": [a, b], or "from" and "to". */
 bool load_ends(struct load *l, const struct json_at *at, unsigned flags, struct sim_selection *from,
                struct sim_selection *to, bool *one_way);

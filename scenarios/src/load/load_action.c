@@ -1,6 +1,7 @@
 /* The actions of faults: most follow from sim/fault/faults.def, and cut or changed links have forms
  * of their own. */
 #include "scenarios/src/load/load.h"
+#include "sim/base/text.h"
 
 #include <stdio.h>
 
@@ -51,10 +52,9 @@ bool load_feature(struct load *l, const struct json_at *at, const struct sim_sel
             continue;
         }
         if (*index != UINT32_MAX) {
-            load_error(l, at,
-                       "the kinds %s and %s each have their own %s \"%s\"; name nodes of one kind",
-                       (*kind)->name, candidate->name, what, word);
-            return false;
+            return load_error(
+                l, at, "the kinds %s and %s each have their own %s \"%s\"; name nodes of one kind",
+                (*kind)->name, candidate->name, what, word);
         }
         *kind = candidate;
         *index = found;
@@ -115,17 +115,18 @@ static bool load_settings(struct load *l, const struct json_at *set, const struc
     struct sim_plan *plan = l->plan;
     const struct sim_node_kind *kind = only_kind(l, of, &fault->targets);
     if (!cJSON_IsObject(set->json) || !set->json->child) {
-        load_expected(l, set, "an object of settings");
+        return load_expected(l, set, "an object of settings");
+    }
+    if (!kind) {
         return false;
     }
-    for (const cJSON *json = set->json->child; json && kind; json = json->next) {
-        const struct json_at member = {.json = json, .parent = set, .key = json->string};
+    JSON_EACH (member, set) {
         if (!load_setting_name(l, &member, kind, &fault->index)) {
             return false;
         }
         if (kind->settings[fault->index].type == SIM_SETTING_GROUP) {
-            load_error_key(l, &member, "a setting that names a group cannot change during a run");
-            return false;
+            return load_error_key(l, &member,
+                                  "a setting that names a group cannot change during a run");
         }
         if (!load_setting(l, &member, &kind->settings[fault->index], &fault->value)) {
             return false;
@@ -133,14 +134,12 @@ static bool load_settings(struct load *l, const struct json_at *set, const struc
         if (kind->product) {
             load_server_change(l, &member, kind, fault);
         }
-        struct sim_fault *more = json->next ? load_append(l, set, &plan->faults, &plan->fault_count,
-                                                          SIM_FAULTS_MAX, sizeof *plan->faults)
-                                            : NULL;
-        if (more) {
-            *more = *fault;
+        if (member.json->next) {
+            load_append(l, set, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX, fault,
+                        sizeof *fault);
         }
     }
-    return kind != NULL;
+    return true;
 }
 
 static bool load_true(struct load *l, const struct json_at *at)
@@ -223,21 +222,15 @@ static bool find_variant(struct load *l, const struct json_at *at, struct sim_fa
     const uint32_t first = fault->kind;
     const struct sim_knob *last;
     char names[100] = "";
-    size_t used = 0;
     uint32_t found = 0;
     for (uint32_t i = 0; (last = load_variant(first, i)) != NULL; i++) {
-        used += (size_t)snprintf(names + used, sizeof names - used, "%s\"%s\"", i ? ", " : "",
-                                 last->name);
-        assert(used < sizeof names);
+        SIM_APPEND(names, "%s\"%s\"", i ? ", " : "", last->name);
         if (json_member(at, last->name).json) {
             fault->kind = first + i;
             found++;
         }
     }
-    if (found != 1) {
-        load_error(l, at, "one of %s", names);
-    }
-    return found == 1;
+    return found == 1 || load_error(l, at, "one of %s", names);
 }
 
 static bool knows(const struct sim_node_kind *kind, const char *command)
@@ -279,10 +272,8 @@ static bool argument_is_known(struct load *l, const struct json_at *at,
             }
         }
     }
-    if (l->groups_are_known) {
-        load_error(l, at, "not a node of the group that receives the command");
-    }
-    return false;
+    return l->groups_are_known &&
+           load_error(l, at, "not a node of the group that receives the command");
 }
 
 /* What no single argument can tell. */
@@ -299,9 +290,8 @@ static bool arguments_fit(struct load *l, const struct json_at *at, const struct
     }
     const struct sim_plan_group *group = load_scaled(l, &of, fault);
     if (group && fault->amount > group->node_count) {
-        load_error(l, &to, "\"%s\" has only %u nodes, including absent ones", group->name,
-                   group->node_count);
-        return false;
+        return load_error(l, &to, "\"%s\" has only %u nodes, including absent ones", group->name,
+                          group->node_count);
     }
     return group != NULL;
 }

@@ -121,10 +121,7 @@ static bool load_workload(struct load *l, const struct json_at *at)
     load_operations(l, at, &w);
     load_transactions(l, at, &w);
     load_zones(l, at, &zones);
-    const struct json_at host = json_member(at, "host");
-    if (host.json) {
-        load_host_knobs(l, &host, &client.host);
-    }
+    load_host_knobs(l, at, "host", &client.host);
     if (!counted || !(name_at.json ? load_new_name(l, &name_at, count, &name)
                                    : load_default_name(l, at, count, name))) {
         return false;
@@ -135,17 +132,14 @@ static bool load_workload(struct load *l, const struct json_at *at)
             return false;
         }
     }
-    struct sim_workload *workload = load_append(l, at, &plan->workloads, &plan->workload_count,
-                                                SIM_NODES_MAX, sizeof *plan->workloads);
-    if (!workload) {
+    const struct json_at script = json_member(at, "script");
+    w.client_count = (uint32_t)count;
+    w.scripted = script.json != NULL;
+    snprintf(w.name, sizeof w.name, "%s", name);
+    if (!load_append(l, at, &plan->workloads, &plan->workload_count, SIM_NODES_MAX, &w, sizeof w)) {
         return false;
     }
-    *workload = w;
-    workload->client_count = (uint32_t)count;
-    snprintf(workload->name, sizeof workload->name, "%s", name);
-    const struct json_at script = json_member(at, "script");
     if (script.json) {
-        workload->scripted = true;
         load_script(l, &script, plan->workload_count - 1);
     }
     return true;

@@ -14,8 +14,7 @@ static bool load_two_sides(struct load *l, const struct json_at *at, struct sim_
 {
     fault->shape = SIM_CUT_BETWEEN;
     if (cJSON_GetArraySize(at->json) != 2) {
-        load_expected(l, at, "two sides, such as [[\"n1\", \"n2\"], [\"n3\"]]");
-        return false;
+        return load_expected(l, at, "two sides, such as [[\"n1\", \"n2\"], [\"n3\"]]");
     }
     const struct json_at first = json_element(at, at->json->child, 0);
     const struct json_at second = json_element(at, at->json->child->next, 1);
@@ -35,8 +34,8 @@ static bool load_partition(struct load *l, const struct json_at *at, struct sim_
         return load_two_sides(l, at, fault);
     }
     if (!cJSON_IsObject(at->json)) {
-        load_expected(l, at, "two sides, such as [\"n1\", \"all\"], or an object with \"shape\"");
-        return false;
+        return load_expected(l, at,
+                             "two sides, such as [\"n1\", \"all\"], or an object with \"shape\"");
     }
     if (!load_object(l, at, LOAD_PARTITION) || !load_required(l, at, "shape", &shape) ||
         !load_choice(l, &shape, "shape of a partition", load_partition_shapes, &fault->shape)) {

@@ -1,5 +1,6 @@
 /* Faults: when, how long, how often. load_action.c loads what they do. */
 #include "scenarios/src/load/load.h"
+#include "sim/base/text.h"
 
 #include <stdio.h>
 
@@ -10,17 +11,14 @@ static void add_administrator(struct load *l, const struct json_at *at)
     if (!load_name(l, at, SIM_NAME_MAX - 1, &name)) {
         return;
     }
-    for (uint32_t i = 0; i < plan->administrator_count; i++) {
-        if (strcmp(plan->administrators[i], name) == 0) {
-            load_error(l, at, "there is an administrator \"%s\" already", name);
-            return;
-        }
+    if (LOAD_FIND(plan, administrator, name) < plan->administrator_count) {
+        load_error(l, at, "there is an administrator \"%s\" already", name);
+        return;
     }
-    char *row = load_append(l, at, &plan->administrators, &plan->administrator_count,
-                            SIM_ADMINISTRATORS_MAX, SIM_NAME_MAX);
-    if (row) {
-        snprintf(row, SIM_NAME_MAX, "%s", name);
-    }
+    char row[SIM_NAME_MAX] = "";
+    snprintf(row, sizeof row, "%s", name);
+    load_append(l, at, &plan->administrators, &plan->administrator_count, SIM_ADMINISTRATORS_MAX,
+                row, sizeof row);
 }
 
 void load_administrators(struct load *l, const struct json_at *root)
@@ -42,12 +40,9 @@ static bool load_fact_value(struct load *l, const struct json_at *at, const stru
         *wanted = value;
         return true;
     }
-    if (!json_is_integer(at->json, wanted)) {
-        load_expected(l, at,
-                      fact->values ? "a value of the fact by name or number" : "a whole number");
-        return false;
-    }
-    return true;
+    return json_is_integer(at->json, wanted) ||
+           load_expected(l, at,
+                         fact->values ? "a value of the fact by name or number" : "a whole number");
 }
 
 static void load_condition(struct load *l, const struct json_at *at, struct sim_condition *when)
@@ -159,11 +154,8 @@ static bool load_time(struct load *l, const struct json_at *at, struct sim_fault
     if (!cJSON_IsString(at->json) || !strstr(at->json->valuestring, "..")) {
         return load_quantity(l, at, UNITS_DURATION, &fault->at_ns);
     }
-    char problem[UNITS_PROBLEM_MAX];
     uint64_t latest_ns = 0;
-    if (units_parse_range(at->json->valuestring, UNITS_DURATION, &fault->at_ns, &latest_ns,
-                          problem)) {
-        load_error(l, at, "\"%.40s\": %s", at->json->valuestring, problem);
+    if (!load_range(l, at, UNITS_DURATION, &fault->at_ns, &latest_ns)) {
         return false;
     }
     fault->spread_ns = latest_ns - fault->at_ns;
@@ -218,43 +210,31 @@ static void load_repeats(struct load *l, const struct json_at *at, struct sim_fa
     }
 }
 
-static void tell_no_action(struct load *l, const struct json_at *at)
-{
-    char names[400] = "";
-    size_t used = 0;
-    struct load_action action;
-    for (uint32_t i = 0; load_action_at(i, &action); i++) {
-        used += (size_t)snprintf(names + used, sizeof names - used, "%s%s", used ? ", " : "",
-                                 action.key);
-        assert(used < sizeof names);
-    }
-    load_error(l, at, "this fault has no action; expected one of %s", names);
-}
-
 /* The only key of a fault that is an action. */
 static bool find_action(struct load *l, const struct json_at *at, struct load_action *found)
 {
     struct load_action action;
+    char names[400] = "";
     uint32_t count = 0;
     for (uint32_t i = 0; load_action_at(i, &action); i++) {
+        SIM_APPEND(names, "%s%s", i ? ", " : "", action.key);
         if (json_member(at, action.key).json) {
             *found = action;
             count++;
         }
     }
     if (count == 0) {
-        tell_no_action(l, at);
-    } else if (count > 1) {
-        load_error(l, at, "a fault has one action; write a separate fault for each");
+        return load_error(l, at, "this fault has no action; expected one of %s", names);
     }
-    return count == 1;
+    return count == 1 ||
+           load_error(l, at, "a fault has one action; write a separate fault for each");
 }
 
 static void load_fault(struct load *l, const struct json_at *at)
 {
     struct sim_plan *plan = l->plan;
     struct sim_fault fault = {.administrator = SIM_NOBODY};
-    struct load_action action;
+    struct load_action action = {0};
     if (!load_fault_object(l, at)) {
         return;
     }
@@ -273,11 +253,7 @@ static void load_fault(struct load *l, const struct json_at *at)
     if (length.json && !sim_fault_can_end(fault.kind)) {
         load_error_key(l, &length, "\"for\" has no meaning here: %s cannot be undone", action.key);
     }
-    struct sim_fault *new_fault =
-        load_append(l, at, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX, sizeof *plan->faults);
-    if (new_fault) {
-        *new_fault = fault;
-    }
+    load_append(l, at, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX, &fault, sizeof fault);
 }
 
 void load_faults(struct load *l, const struct json_at *root)

@@ -42,8 +42,7 @@ static bool load_signed_amount(struct load *l, const struct json_at *at, const s
         return false;
     }
     if (!sim_knob_allows(k, (uint64_t)amount)) {
-        load_error(l, at, "%s", k->limits ? k->limits : "the magnitude is too large");
-        return false;
+        return load_error(l, at, "%s", k->limits ? k->limits : "the magnitude is too large");
     }
     *value = (uint64_t)amount;
     return true;
@@ -70,16 +69,13 @@ static bool load_signed_range(struct load *l, const struct json_at *at, const st
                        text);
         if (units_parse_signed(first, class, (int64_t *)&low, problem) ||
             units_parse_signed(dots + 2, class, (int64_t *)&high, problem)) {
-            load_error(l, at, "\"%.40s\": %s", text, problem);
-            return false;
+            return load_error(l, at, "\"%.40s\": %s", text, problem);
         }
         if ((int64_t)low > (int64_t)high) {
-            load_error(l, at, "the range is reversed");
-            return false;
+            return load_error(l, at, "the range is reversed");
         }
         if (!sim_knob_allows(k, low) || !sim_knob_allows(k, high)) {
-            load_error(l, at, "%s", k->limits);
-            return false;
+            return load_error(l, at, "%s", k->limits);
         }
     }
     sim_knob_set(k, knobs, low);
@@ -142,8 +138,7 @@ bool load_row(struct load *l, const struct json_at *object, const struct sim_kno
         return !(k->flags & SIM_KNOB_REQUIRED) || load_required(l, object, k->name, &member);
     }
     if (k->needs && !has(object, k->needs)) {
-        load_error_key(l, &member, "\"%s\" does nothing without \"%s\"", k->name, k->needs);
-        return false;
+        return load_error_key(l, &member, "\"%s\" does nothing without \"%s\"", k->name, k->needs);
     }
     if (k->type != SIM_KNOB_OBJECT) {
         return load_knob(l, &member, k, knobs);
@@ -188,14 +183,12 @@ bool load_ends(struct load *l, const struct json_at *at, unsigned flags, struct 
     *one_way = false;
     if (between.json) {
         if (from_at.json || to_at.json) {
-            load_error(
+            return load_error(
                 l, at,
                 "use either \"between\" (both directions), or \"from\" and \"to\" (one direction)");
-            return false;
         }
         if (!cJSON_IsArray(between.json) || cJSON_GetArraySize(between.json) != 2) {
-            load_expected(l, &between, "two selections, such as [\"n1\", \"zone:a\"]");
-            return false;
+            return load_expected(l, &between, "two selections, such as [\"n1\", \"zone:a\"]");
         }
         const struct json_at first = json_element(&between, between.json->child, 0);
         const struct json_at second = json_element(&between, between.json->child->next, 1);
@@ -211,9 +204,11 @@ bool load_ends(struct load *l, const struct json_at *at, unsigned flags, struct 
 
 /* ---- Hosts ------------------------------------------------------------------------------- */
 
-void load_host_knobs(struct load *l, const struct json_at *at, struct sim_host_knobs *host)
+void load_host_knobs(struct load *l, const struct json_at *object, const char *key,
+                     struct sim_host_knobs *host)
 {
-    if (load_object(l, at, LOAD_HOST)) {
-        load_knobs(l, at, sim_host_table, host);
+    const struct json_at at = json_member(object, key);
+    if (at.json && load_object(l, &at, LOAD_HOST)) {
+        load_knobs(l, &at, sim_host_table, host);
     }
 }

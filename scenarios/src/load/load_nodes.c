@@ -23,13 +23,12 @@ static bool check_limits(struct load *l, const struct json_at *at,
         return true;
     }
     const enum units_class class = setting_class(setting);
-    load_error(
+    return load_error(
         l, at, "%s must be from %s to %s, but is %s", setting->name,
         units_format((uint64_t)setting->minimum, class).text,
         units_format((uint64_t)setting->maximum, class).text,
         units_format((uint64_t)(value.high > setting->maximum ? value.high : value.low), class)
             .text);
-    return false;
 }
 
 /* A count, a duration, a size or a range of durations. */
@@ -39,10 +38,7 @@ static bool load_measure(struct load *l, const struct json_at *at,
     uint64_t low = 0;
     uint64_t high = 0;
     if (setting->type == SIM_SETTING_DURATION_RANGE && cJSON_IsString(at->json)) {
-        char problem[UNITS_PROBLEM_MAX];
-        const char *text = at->json->valuestring;
-        if (units_parse_range(text, UNITS_DURATION, &low, &high, problem)) {
-            load_error(l, at, "\"%.40s\": %s", text, problem);
+        if (!load_range(l, at, UNITS_DURATION, &low, &high)) {
             return false;
         }
     } else if (setting->type == SIM_SETTING_COUNT && cJSON_IsNumber(at->json) &&
@@ -50,19 +46,16 @@ static bool load_measure(struct load *l, const struct json_at *at,
         /* A few settings of real systems use -1 for "no limit". */
         int64_t number = 0;
         if (!json_is_integer(at->json, &number)) {
-            load_expected(l, at, "a whole number");
-            return false;
+            return load_expected(l, at, "a whole number");
         }
         *value = (struct sim_value){number, number};
         if (number >= setting->minimum && number <= setting->maximum) {
             return true;
         }
-        load_error(l, at, "%s must be from %" PRId64 " to %" PRId64 ", but is %" PRId64,
-                   setting->name, setting->minimum, setting->maximum, number);
-        return false;
+        return load_error(l, at, "%s must be from %" PRId64 " to %" PRId64 ", but is %" PRId64,
+                          setting->name, setting->minimum, setting->maximum, number);
     } else if (setting->type == SIM_SETTING_DURATION_RANGE) {
-        load_expected(l, at, "a duration or a range such as \"150ms..300ms\"");
-        return false;
+        return load_expected(l, at, "a duration or a range such as \"150ms..300ms\"");
     } else {
         if (!load_quantity(l, at, setting_class(setting), &low)) {
             return false;
@@ -82,8 +75,8 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
         return false;
     }
     if (strlen(text) >= SIM_TEXT_MAX) {
-        load_error(l, at, "%s is too long: at most %d characters", setting->name, SIM_TEXT_MAX - 1);
-        return false;
+        return load_error(l, at, "%s is too long: at most %d characters", setting->name,
+                          SIM_TEXT_MAX - 1);
     }
     for (uint32_t i = 0; i < l->plan->text_count; i++) {
         if (strcmp(l->plan->texts[i], text) == 0) {
@@ -92,15 +85,12 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
         }
     }
     char *copy = strdup(text);
-    char **row = copy ? load_append(l, at, &l->plan->texts, &l->plan->text_count, SIM_TEXTS_MAX,
-                                    sizeof *l->plan->texts)
-                      : NULL;
-    if (!row) {
+    if (!copy || !load_append(l, at, &l->plan->texts, &l->plan->text_count, SIM_TEXTS_MAX, &copy,
+                              sizeof copy)) {
         l->out_of_memory = l->out_of_memory || !copy;
         free(copy);
         return false;
     }
-    *row = copy;
     const int64_t number = l->plan->text_count - 1;
     *value = (struct sim_value){number, number};
     return true;
@@ -109,36 +99,32 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
 bool load_setting(struct load *l, const struct json_at *at, const struct sim_setting *setting,
                   struct sim_value *value)
 {
+    bool flag = false;
+    uint32_t number = 0;
     struct sim_value loaded = {0, 0};
-    if (setting->type == SIM_SETTING_BOOL) {
-        bool flag = false;
-        if (!load_bool(l, at, &flag)) {
-            return false;
-        }
+    char what[80];
+    bool good;
+    switch (setting->type) {
+    case SIM_SETTING_BOOL:
+        good = load_bool(l, at, &flag);
         loaded = (struct sim_value){flag, flag};
-    } else if (setting->type == SIM_SETTING_CHOICE) {
-        uint32_t choice = 0;
-        char what[80];
+        break;
+    case SIM_SETTING_CHOICE:
         snprintf(what, sizeof what, "%.60s", setting->name);
-        if (!load_choice(l, at, what, setting->choices, &choice)) {
-            return false;
-        }
-        loaded = (struct sim_value){choice, choice};
-    } else if (setting->type == SIM_SETTING_TEXT) {
-        if (!load_text_setting(l, at, setting, &loaded)) {
-            return false;
-        }
-    } else if (setting->type == SIM_SETTING_GROUP) {
-        uint32_t group = 0;
-        if (!load_group(l, at, &group)) {
-            return false;
-        }
-        loaded = (struct sim_value){group, group};
-    } else if (!load_measure(l, at, setting, &loaded)) {
-        return false;
+        good = load_choice(l, at, what, setting->choices, &number);
+        loaded = (struct sim_value){number, number};
+        break;
+    case SIM_SETTING_GROUP:
+        good = load_group(l, at, &number);
+        loaded = (struct sim_value){number, number};
+        break;
+    case SIM_SETTING_TEXT:
+        return load_text_setting(l, at, setting, value);
+    default:
+        good = load_measure(l, at, setting, &loaded);
     }
-    *value = loaded;
-    return true;
+    *value = good ? loaded : *value;
+    return good;
 }
 
 bool load_setting_name(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
@@ -164,10 +150,8 @@ const struct sim_node_kind *load_owner_of_setting(const char *name)
     size_t count;
     const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
     for (size_t k = 0; k < count; k++) {
-        for (uint32_t i = 0; kinds[k]->configuration && i < kinds[k]->setting_count; i++) {
-            if (strcmp(kinds[k]->settings[i].name, name) == 0) {
-                return kinds[k];
-            }
+        if (kinds[k]->configuration && sim_setting_named(kinds[k], name) != SIM_NOBODY) {
+            return kinds[k];
         }
     }
     return NULL;
@@ -218,25 +202,23 @@ static bool can_be_asked(struct load *l, const struct json_at *at,
     const struct sim_plan_group *asked = &l->plan->groups[group];
     const struct sim_node_kind *kind = l->plan->nodes[asked->first_node].kind;
     if (asked == asker) {
-        load_error(l, at, "this setting must name another group");
-        return false;
+        return load_error(l, at, "this setting must name another group");
     }
     bool speaks = !setting->protocol;
     for (uint32_t i = 0; !speaks && kind->protocols && kind->protocols[i]; i++) {
         speaks = strcmp(kind->protocols[i]->name, setting->protocol->name) == 0;
     }
     if (!speaks) {
-        load_error(l, at,
-                   "the nodes of \"%s\" are of kind %s, which does not speak the protocol %s",
-                   asked->name, kind->name, setting->protocol->name);
-    } else if (!sim_kind_keeps(kind, setting->objects)) {
-        load_error(l, at,
-                   "the nodes of \"%s\" are of kind %s, which does not store the type of data that "
-                   "is needed",
-                   asked->name, kind->name);
-        speaks = false;
+        return load_error(
+            l, at, "the nodes of \"%s\" are of kind %s, which does not speak the protocol %s",
+            asked->name, kind->name, setting->protocol->name);
     }
-    return speaks;
+    return sim_kind_keeps(kind, setting->objects) ||
+           load_error(
+               l, at,
+               "the nodes of \"%s\" are of kind %s, which does not store the type of data that "
+               "is needed",
+               asked->name, kind->name);
 }
 
 /* The groups that the settings of a group name. */
@@ -297,22 +279,9 @@ static void member_name(char *name, size_t size_bytes, const char *group, uint64
 
 static bool is_taken(const struct sim_plan *plan, const char *name)
 {
-    for (uint32_t i = 0; i < plan->node_count; i++) {
-        if (strcmp(plan->nodes[i].name, name) == 0) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < plan->group_count; i++) {
-        if (strcmp(plan->groups[i].name, name) == 0) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < plan->workload_count; i++) {
-        if (strcmp(plan->workloads[i].name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return LOAD_FIND(plan, node, name) < plan->node_count ||
+           LOAD_FIND(plan, group, name) < plan->group_count ||
+           LOAD_FIND(plan, workload, name) < plan->workload_count;
 }
 
 bool load_new_name(struct load *l, const struct json_at *at, uint64_t count, const char **name)
@@ -323,15 +292,13 @@ bool load_new_name(struct load *l, const struct json_at *at, uint64_t count, con
         return false;
     }
     if (load_is_reserved(text)) {
-        load_error(l, at, "\"%s\" is a selector, so no node can have this name", text);
-        return false;
+        return load_error(l, at, "\"%s\" is a selector, so no node can have this name", text);
     }
     char member[SIM_NAME_MAX + 24];
     for (uint64_t i = 0; i <= count; i++) {
         member_name(member, sizeof member, text, i, i == 0 ? 1 : count);
         if (is_taken(l->plan, member)) {
-            load_error(l, at, "the name \"%s\" is taken already", member);
-            return false;
+            return load_error(l, at, "the name \"%s\" is taken already", member);
         }
     }
     *name = text;
@@ -346,17 +313,10 @@ bool load_default_name(struct load *l, const struct json_at *at, uint64_t count,
     char member[SIM_NAME_MAX + 24];
     for (uint64_t i = 0; i <= count; i++) {
         member_name(member, sizeof member, name, i, i == 0 ? 1 : count);
-        bool taken = false;
-        for (uint32_t n = 0; n < servers; n++) {
-            taken = taken || strcmp(plan->nodes[n].name, member) == 0;
-        }
-        for (uint32_t g = 0; g < plan->group_count; g++) {
-            taken = taken || strcmp(plan->groups[g].name, member) == 0;
-        }
-        if (taken) {
-            load_error(l, at, "the name \"%s\" is taken already; give these clients a \"name\"",
-                       member);
-            return false;
+        if (LOAD_FIND(plan, node, member) < servers ||
+            LOAD_FIND(plan, group, member) < plan->group_count) {
+            return load_error(
+                l, at, "the name \"%s\" is taken already; give these clients a \"name\"", member);
         }
     }
     return true;
@@ -366,16 +326,13 @@ bool load_add_node(struct load *l, const struct json_at *at, const char *name, u
                    uint64_t count, const struct sim_plan_node *node)
 {
     struct sim_plan *plan = l->plan;
-    struct sim_plan_node *new_node =
-        load_append(l, at, &plan->nodes, &plan->node_count, SIM_NODES_MAX, sizeof *plan->nodes);
-    if (!new_node) {
+    if (!load_append(l, at, &plan->nodes, &plan->node_count, SIM_NODES_MAX, node, sizeof *node)) {
         return false;
     }
-    *new_node = *node;
     char text[SIM_NAME_MAX + 24];
     member_name(text, sizeof text, name, number, count);
     assert(strlen(text) < SIM_NAME_MAX); /* load_new_name() left room for the number. */
-    memcpy(new_node->name, text, strlen(text) + 1);
+    memcpy(plan->nodes[plan->node_count - 1].name, text, strlen(text) + 1);
     return true;
 }
 
@@ -394,9 +351,8 @@ static bool load_kind(struct load *l, const struct json_at *group,
         return true;
     }
     if (!scenario_trusted && json_member(group->parent->parent, "plugins").json) {
-        load_error(l, &at, "the node kind \"%.60s\" is unknown without the scenario's plug-ins",
-                   name);
-        return false;
+        return load_error(
+            l, &at, "the node kind \"%.60s\" is unknown without the scenario's plug-ins", name);
     }
     struct suggestion suggestion = {.word = name};
     size_t count;
@@ -407,8 +363,7 @@ static bool load_kind(struct load *l, const struct json_at *group,
     if (load_respell(l, &at, false, suggestion.nearest)) {
         return load_kind(l, group, kind);
     }
-    load_unknown(l, &at, "node kind", &suggestion, "see `fallacy list nodes`");
-    return false;
+    return load_unknown(l, &at, "node kind", &suggestion, "see `fallacy list nodes`");
 }
 
 /* The properties that all members of a group share, that is, all but name and zone. */
@@ -438,10 +393,7 @@ static void load_template(struct load *l, const struct json_at *at, struct sim_p
     if (bugs.json && node->kind) {
         load_bugs(l, &bugs, node->kind, &node->bugs);
     }
-    const struct json_at host = json_member(at, "host");
-    if (host.json) {
-        load_host_knobs(l, &host, &node->host);
-    }
+    load_host_knobs(l, at, "host", &node->host);
 }
 
 /* How many nodes of the group, from the first on, are present at the start. */
@@ -453,7 +405,7 @@ static bool load_start(struct load *l, const struct json_at *at, uint64_t *prese
     if (cJSON_IsNumber(start.json)) {
         return load_count(l, &start, 0, *present, present);
     }
-    if (start.json && !load_choice(l, &start, "start", starts, &absent)) {
+    if (!load_key_choice(l, at, "start", "start", starts, &absent)) {
         return false;
     }
     *present = absent ? 0 : *present;
@@ -483,7 +435,7 @@ static bool load_node_group(struct load *l, const struct json_at *at)
     }
     uint64_t present = count;
     load_start(l, at, &present);
-    const uint32_t first = plan->node_count;
+    struct sim_plan_group group = {.first_node = plan->node_count, .node_count = (uint32_t)count};
     for (uint64_t i = 0; i < count; i++) {
         node.zone = zones.zones[i % zones.count];
         node.absent = i >= present;
@@ -491,15 +443,9 @@ static bool load_node_group(struct load *l, const struct json_at *at)
             return false;
         }
     }
-    struct sim_plan_group *group =
-        load_append(l, at, &plan->groups, &plan->group_count, SIM_NODES_MAX, sizeof *plan->groups);
-    if (!group) {
-        return false;
-    }
-    snprintf(group->name, sizeof group->name, "%s", name);
-    group->first_node = first;
-    group->node_count = (uint32_t)count;
-    return true;
+    snprintf(group.name, sizeof group.name, "%s", name);
+    return load_append(l, at, &plan->groups, &plan->group_count, SIM_NODES_MAX, &group,
+                       sizeof group);
 }
 
 void load_nodes(struct load *l, const struct json_at *root)

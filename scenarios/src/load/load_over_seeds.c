@@ -1,6 +1,7 @@
 /* "expect_over_seeds": see over_seeds.h. */
 #include "scenarios/src/load/load.h"
 #include "scenarios/src/over_seeds.h"
+#include "sim/base/heap.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,16 +51,12 @@ static bool load_one_bound(struct load *l, const struct json_at *at,
 {
     char problem[UNITS_PROBLEM_MAX];
     if (!cJSON_IsString(at->json)) {
-        load_expected(l, at,
-                      info == &share ? "a share of seeds such as \">= 99%\""
-                                     : "a limit such as \"<= 10s\"");
-        return false;
+        return load_expected(l, at,
+                             info == &share ? "a share of seeds such as \">= 99%\""
+                                            : "a limit such as \"<= 10s\"");
     }
     const char *wrong = bound_parse(at->json->valuestring, info, bound, problem);
-    if (wrong) {
-        load_error(l, at, "invalid limit: %s", wrong);
-    }
-    return !wrong;
+    return !wrong || load_error(l, at, "invalid limit: %s", wrong);
 }
 
 static bool load_of_measure(struct load *l, const struct json_at *at, struct over_seeds *o)
@@ -75,11 +72,11 @@ static bool load_of_measure(struct load *l, const struct json_at *at, struct ove
     o->kind = OVER_SHARE;
     const char *wrong = bound_parse(at->key, &info, &o->within, problem);
     if (wrong) {
-        load_error_key(l, at,
-                       "expected mean, median, min, max, a quantile such as p95, or a limit such "
-                       "as \"<= 10s\": %s",
-                       wrong);
-        return false;
+        return load_error_key(
+            l, at,
+            "expected mean, median, min, max, a quantile such as p95, or a limit such "
+            "as \"<= 10s\": %s",
+            wrong);
     }
     (void)snprintf(o->words, sizeof o->words, "%s %s in %s of seeds", o->name, at->key,
                    cJSON_IsString(at->json) ? at->json->valuestring : "");
@@ -93,9 +90,8 @@ static bool load_of_check(struct load *l, const struct json_at *at, struct over_
         o->verdict++;
     }
     if (o->verdict == SIM_VERDICT_COUNT) {
-        load_error_key(l, at, "there is no verdict \"%.40s\"; expected holds, violated, ...",
-                       at->key);
-        return false;
+        return load_error_key(l, at, "there is no verdict \"%.40s\"; expected holds, violated, ...",
+                              at->key);
     }
     (void)snprintf(o->words, sizeof o->words, "%s %s in %s of seeds", o->name, at->key,
                    cJSON_IsString(at->json) ? at->json->valuestring : "");
@@ -131,12 +127,10 @@ static void load_of_name(struct load *l, const struct json_at *at)
         if (!(measure ? load_of_measure : load_of_check)(l, &member, &one)) {
             continue;
         }
-        struct over_seeds *more =
-            realloc(s->over_seeds, (s->over_seeds_count + (size_t)1) * sizeof *more);
-        l->out_of_memory |= !more;
-        if (more) {
-            s->over_seeds = more;
-            more[s->over_seeds_count++] = one;
+        if (sim_heap_room(&s->over_seeds, s->over_seeds_count, sizeof one)) {
+            s->over_seeds[s->over_seeds_count++] = one;
+        } else {
+            l->out_of_memory = true;
         }
     }
 }

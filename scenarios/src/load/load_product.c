@@ -369,9 +369,8 @@ static void for_each_group(struct product *p, const struct json_at *root,
                            void (*pass)(struct product *))
 {
     p->nodes = json_member(root, "nodes");
-    p->group = 0;
-    for (const cJSON *json = p->nodes.json->child; json; json = json->next, p->group++) {
-        const struct json_at at = json_element(&p->nodes, json, p->group);
+    JSON_EACH (at, &p->nodes) {
+        p->group = at.index;
         p->config = json_member(&at, "config");
         p->node = sim_group_node(p->l->plan, p->group);
         if (p->node->kind && p->node->kind->configuration) {
@@ -405,16 +404,16 @@ void load_products(struct load *l, const struct json_at *root)
 /* The group whose "config" gives the setting: this one, or one that shares its configuration. */
 static struct json_at giver_of(const struct product *p, const char *setting)
 {
-    uint32_t giver = p->group;
-    uint32_t g = 0;
-    for (const cJSON *json = p->nodes.json->child; json; json = json->next, g++) {
-        if (cJSON_HasObjectItem(cJSON_GetObjectItem(json, "config"), setting) &&
+    struct json_at giver =
+        json_element(&p->nodes, cJSON_GetArrayItem(p->nodes.json, (int)p->group), p->group);
+    JSON_EACH (group, &p->nodes) {
+        if (cJSON_HasObjectItem(cJSON_GetObjectItem(group.json, "config"), setting) &&
             !cJSON_HasObjectItem(p->config.json, setting) &&
-            shared_setting(p->l->plan, p->group, g, setting) != SIM_NOBODY) {
-            giver = g;
+            shared_setting(p->l->plan, p->group, group.index, setting) != SIM_NOBODY) {
+            giver = group;
         }
     }
-    return json_element(&p->nodes, cJSON_GetArrayItem(p->nodes.json, (int)giver), giver);
+    return giver;
 }
 
 /* Groups that share a configuration have the same objections; each is reported once. Instead of a

@@ -101,23 +101,16 @@ static void load_step(struct load *l, const struct json_at *at, const struct sim
         load_error(l, &to, "not a node of the group \"%s\", which these clients use", group->name);
     }
     load_what(l, at, w, &step);
-    struct sim_script_step *new_step = load_append(l, at, &plan->script, &plan->script_count,
-                                                   SIM_SCRIPT_MAX, sizeof *plan->script);
-    if (new_step) {
-        *new_step = step;
-    }
+    load_append(l, at, &plan->script, &plan->script_count, SIM_SCRIPT_MAX, &step, sizeof step);
 }
 
 void load_script(struct load *l, const struct json_at *at, uint32_t workload)
 {
-    if (!load_array(l, at, SIM_SCRIPT_MAX)) {
-        return;
-    }
-    uint32_t index = 0;
     const struct sim_workload *w = &l->plan->workloads[workload];
-    for (const cJSON *json = at->json->child; json && load_asked_kind(l, w); json = json->next) {
-        const struct json_at step = json_element(at, json, index++);
-        load_step(l, &step, w);
+    if (load_array(l, at, SIM_SCRIPT_MAX) && load_asked_kind(l, w)) {
+        JSON_EACH (step, at) {
+            load_step(l, &step, w);
+        }
     }
 }
 
@@ -139,16 +132,12 @@ static void check_times(struct load *l, const struct json_at *script)
 void load_script_check_times(struct load *l, const struct json_at *root)
 {
     const struct json_at clients = json_member(root, "clients");
-    uint32_t index = 0;
-    if (!clients.json || l->scenario->error_count > 0) {
+    if (l->scenario->error_count > 0) {
         return;
     }
-    for (const cJSON *json = clients.json->child; json; json = json->next) {
-        const struct json_at workload = json_element(&clients, json, index++);
+    JSON_EACH (workload, &clients) {
         const struct json_at script = json_member(&workload, "script");
-        if (script.json) {
-            check_times(l, &script);
-        }
+        check_times(l, &script);
     }
 }
 

@@ -28,9 +28,9 @@ static bool add(struct load *l, const struct json_at *at, struct sim_selection *
                 uint32_t kind, uint32_t index)
 {
     if (selection->count == SIM_SELECTORS_MAX) {
-        load_error(l, at, "too many: a selection holds at most %d names; use a group or a zone",
-                   SIM_SELECTORS_MAX);
-        return false;
+        return load_error(l, at,
+                          "too many: a selection holds at most %d names; use a group or a zone",
+                          SIM_SELECTORS_MAX);
     }
     selection->selectors[selection->count++] = (struct sim_selector){kind, index};
     return true;
@@ -42,18 +42,6 @@ void load_select_everybody(struct sim_selection *selection)
         .count = 2, .selectors = {{SIM_SELECT_ALL, 0}, {SIM_SELECT_CLIENTS, 0}}};
 }
 
-/* The index of a name among rows that begin with their names; `count` if it is not there. */
-static uint32_t find_row(const void *rows, size_t row_bytes, uint32_t count, const char *name)
-{
-    uint32_t i = 0;
-    while (i < count && strcmp((const char *)rows + i * row_bytes, name) != 0) {
-        i++;
-    }
-    return i;
-}
-#define FIND(plan, what, name)                                                                     \
-    find_row((plan)->what##s, sizeof *(plan)->what##s, (plan)->what##_count, name)
-
 /* "zone:a", "region:eu-west-1". */
 static bool select_place(struct load *l, const struct json_at *at, const char *word,
                          struct sim_selection *selection)
@@ -62,7 +50,7 @@ static bool select_place(struct load *l, const struct json_at *at, const char *w
     const bool is_zone = strncmp(word, "zone:", 5) == 0;
     const char *name = strchr(word, ':') + 1;
     const uint32_t count = is_zone ? plan->zone_count : plan->region_count;
-    const uint32_t index = is_zone ? FIND(plan, zone, name) : FIND(plan, region, name);
+    const uint32_t index = is_zone ? LOAD_FIND(plan, zone, name) : LOAD_FIND(plan, region, name);
     if (index < count) {
         return add(l, at, selection, is_zone ? SIM_SELECT_ZONE : SIM_SELECT_REGION, index);
     }
@@ -70,9 +58,9 @@ static bool select_place(struct load *l, const struct json_at *at, const char *w
     for (uint32_t i = 0; i < count; i++) {
         suggest_consider(&suggestion, is_zone ? plan->zones[i].name : plan->regions[i]);
     }
-    load_unknown(l, at, is_zone ? "zone" : "region", &suggestion,
-                 is_zone ? "zones are in topology.zones" : "regions are those of topology.zones");
-    return false;
+    return load_unknown(l, at, is_zone ? "zone" : "region", &suggestion,
+                        is_zone ? "zones are in topology.zones"
+                                : "regions are those of topology.zones");
 }
 
 static bool check_has_leader(struct load *l, const struct json_at *at, uint32_t group)
@@ -81,11 +69,8 @@ static bool check_has_leader(struct load *l, const struct json_at *at, uint32_t 
         return true;
     }
     const struct sim_node_kind *kind = l->plan->nodes[l->plan->groups[group].first_node].kind;
-    if (sim_leader_value(kind) < 0) {
-        load_error(l, at, "a group of kind %s has no leader; name one of its nodes", kind->name);
-        return false;
-    }
-    return true;
+    return sim_leader_value(kind) >= 0 ||
+           load_error(l, at, "a group of kind %s has no leader; name one of its nodes", kind->name);
 }
 
 /* "leader" of each group, "leader:b" of group b; the same for all that choose within a group. */
@@ -114,10 +99,8 @@ static bool select_within(struct load *l, const struct json_at *at, const char *
         }
         suggest_consider(&suggestion, plan->groups[g].name);
     }
-    if (l->groups_are_known) {
-        load_unknown(l, at, "group of nodes", &suggestion, "groups are the names in \"nodes\"");
-    }
-    return false;
+    return l->groups_are_known &&
+           load_unknown(l, at, "group of nodes", &suggestion, "groups are the names in \"nodes\"");
 }
 
 static bool select_group(struct load *l, const struct json_at *at, const char *word,
@@ -166,7 +149,7 @@ static void unknown_name(struct load *l, const struct json_at *at, const char *w
         suggest_consider(&suggestion, words[i].word);
     }
     char zone[80];
-    if (selectors_too && FIND(plan, zone, word) < plan->zone_count) {
+    if (selectors_too && LOAD_FIND(plan, zone, word) < plan->zone_count) {
         (void)snprintf(zone, sizeof zone, "zone:%s", word);
         suggestion.nearest = zone;
     }
@@ -186,22 +169,18 @@ static bool select_name(struct load *l, const struct json_at *at, const char *wo
                         struct sim_selection *selection)
 {
     bool found;
-    if (select_within(l, at, word, &found, selection)) {
-        return true;
-    }
+    bool good = select_within(l, at, word, &found, selection);
     if (found) {
-        return false;
+        return good;
     }
     if (strncmp(word, "zone:", 5) == 0 || strncmp(word, "region:", 7) == 0) {
         return select_place(l, at, word, selection);
     }
-    if (select_group(l, at, word, selection, &found)) {
-        return true;
-    }
+    good = select_group(l, at, word, selection, &found);
     if (found) {
-        return false;
+        return good;
     }
-    const uint32_t node = FIND(l->plan, node, word);
+    const uint32_t node = LOAD_FIND(l->plan, node, word);
     if (node < l->plan->node_count) {
         return add(l, at, selection, SIM_SELECT_NODE, node);
     }
@@ -213,8 +192,7 @@ static bool select_one(struct load *l, const struct json_at *at, unsigned flags,
                        struct sim_selection *selection)
 {
     if (!cJSON_IsString(at->json)) {
-        load_expected(l, at, "a name, a selector such as \"leader\", or an array of them");
-        return false;
+        return load_expected(l, at, "a name, a selector such as \"leader\", or an array of them");
     }
     const char *word = at->json->valuestring;
     const uint32_t before = selection->count;
@@ -223,15 +201,13 @@ static bool select_one(struct load *l, const struct json_at *at, unsigned flags,
     }
     const struct sim_selector *first = &selection->selectors[before];
     if ((flags & LOAD_STATIC) && sim_selector_moves(first->kind)) {
-        load_error(l, at,
-                   "\"%s\" is known only while the scenario runs; name nodes, groups, "
-                   "zones or regions here",
-                   word);
-        return false;
+        return load_error(l, at,
+                          "\"%s\" is known only while the scenario runs; name nodes, groups, "
+                          "zones or regions here",
+                          word);
     }
     if ((flags & LOAD_SERVERS) && is_client(l, first)) {
-        load_error(l, at, "\"%.60s\" is a client; only nodes can be named here", word);
-        return false;
+        return load_error(l, at, "\"%.60s\" is a client; only nodes can be named here", word);
     }
     return true;
 }
@@ -244,8 +220,7 @@ bool load_selection(struct load *l, const struct json_at *at, unsigned flags,
         return select_one(l, at, flags, selection);
     }
     if (!at->json->child) {
-        load_expected(l, at, "at least one name or selector");
-        return false;
+        return load_expected(l, at, "at least one name or selector");
     }
     bool good = true;
     JSON_EACH (element, at) {
@@ -259,10 +234,7 @@ bool load_key_selection(struct load *l, const struct json_at *object, const char
 {
     const struct json_at at = json_member(object, key);
     if (!at.json) {
-        if (required) {
-            load_error(l, object, "\"%s\" is missing", key);
-        }
-        return !required;
+        return !required || load_error(l, object, "\"%s\" is missing", key);
     }
     return load_selection(l, &at, flags, selection);
 }
@@ -273,7 +245,7 @@ bool load_node_name(struct load *l, const struct json_at *at, uint32_t *node)
     if (!load_text(l, at, &name)) {
         return false;
     }
-    const uint32_t found = FIND(l->plan, node, name);
+    const uint32_t found = LOAD_FIND(l->plan, node, name);
     if (found == l->plan->node_count) {
         unknown_name(l, at, name, false);
         return false;

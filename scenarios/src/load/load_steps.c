@@ -42,11 +42,10 @@ static void load_pairs(struct load *l, const struct json_at *at)
         load_expected(l, at, "an object with at least one member");
         return;
     }
-    for (const cJSON *json = at->json->child; json; json = json->next) {
-        const struct json_at member = json_member(at, json->string);
-        if (strcmp(at->key, "knobs") == 0 && !is_filled_array(json)) {
+    JSON_EACH (member, at) {
+        if (strcmp(at->key, "knobs") == 0 && !is_filled_array(member.json)) {
             load_expected(l, &member, "an array of values, such as [true, false]");
-        } else if (strcmp(at->key, "names") == 0 && !cJSON_IsString(json)) {
+        } else if (strcmp(at->key, "names") == 0 && !cJSON_IsString(member.json)) {
             load_texts(l, &member, "a name, or an array of names");
         }
     }

@@ -94,11 +94,7 @@ static void load_family(struct load *l, const struct json_at *at, const struct j
                    sim_swarm_family_name(rule.family));
         return;
     }
-    struct sim_swarm_rule *new_rule = load_append(l, at, &plan->swarm, &plan->swarm_count,
-                                                  SIM_SWARM_RULES_MAX, sizeof *plan->swarm);
-    if (new_rule) {
-        *new_rule = rule;
-    }
+    load_append(l, at, &plan->swarm, &plan->swarm_count, SIM_SWARM_RULES_MAX, &rule, sizeof rule);
 }
 
 /* One object: a family, or several with the same values. */
@@ -131,18 +127,10 @@ static void load_swarm_rule(struct load *l, const struct json_at *at)
 void load_swarm(struct load *l, const struct json_at *root)
 {
     const struct json_at at = json_member(root, "swarm");
-    if (!at.json) {
-        return;
-    }
     if (cJSON_IsObject(at.json)) {
         load_swarm_rule(l, &at);
-        return;
-    }
-    if (!load_array(l, &at, SIM_SWARM_RULES_MAX)) {
-        return;
-    }
-    JSON_EACH (rule, &at) {
-        load_swarm_rule(l, &rule);
+    } else {
+        load_each(l, root, "swarm", SIM_SWARM_RULES_MAX, load_swarm_rule);
     }
 }
 
@@ -205,8 +193,7 @@ static bool load_fate_action(struct load *l, const struct json_at *at,
         if (fate->action == SIM_ACT_DELAY) {
             good = load_quantity(l, &member, UNITS_DURATION, &fate->delay_ns) && good;
         } else if (!cJSON_IsTrue(member.json)) {
-            load_expected(l, &member, "true");
-            good = false;
+            good = load_expected(l, &member, "true");
         }
     }
     if (found != 1) {
@@ -237,11 +224,7 @@ static void load_fate(struct load *l, const struct json_at *at)
         load_error(l, &to, "the sender and the receiver must differ");
         return;
     }
-    struct sim_fate_override *new_fate =
-        load_append(l, at, &plan->fates, &plan->fate_count, SIM_FATES_MAX, sizeof *plan->fates);
-    if (new_fate) {
-        *new_fate = fate;
-    }
+    load_append(l, at, &plan->fates, &plan->fate_count, SIM_FATES_MAX, &fate, sizeof fate);
 }
 
 void load_fates(struct load *l, const struct json_at *root)

@@ -26,15 +26,9 @@ static void check_system(struct load *l, const struct json_at *at, struct sugges
     if (cJSON_GetObjectItemCaseSensitive(member.json, "system")) {
         load_error(l, &member, "a system cannot choose another system");
     }
-    member = json_member(at, "published");
-    if (member.json) {
-        uint32_t class;
-        load_choice(l, &member, "PACELC class", classes, &class);
-    }
-    member = json_member(at, "note");
-    if (member.json) {
-        load_text(l, &member, &text);
-    }
+    uint32_t class;
+    load_key_choice(l, at, "published", "PACELC class", classes, &class);
+    load_key_text(l, at, "note", &text);
 }
 
 const cJSON *scenario_system(const cJSON *tree, const char *name)
@@ -54,14 +48,11 @@ void load_systems(struct load *l, const struct json_at *root)
 {
     const struct json_at systems = json_member(root, "systems");
     const struct json_at chosen = json_member(root, "system");
-    const struct json_at report = json_member(root, "report");
     const char *name = "";
     const bool named = chosen.json && load_text(l, &chosen, &name);
     struct suggestion suggestion = {.word = name};
     if (systems.json && load_array(l, &systems, SYSTEMS_MAX)) {
-        uint32_t index = 0;
-        for (const cJSON *json = systems.json->child; json; json = json->next) {
-            const struct json_at system = json_element(&systems, json, index++);
+        JSON_EACH (system, &systems) {
             if (load_object(l, &system, LOAD_SYSTEM)) {
                 check_system(l, &system, &suggestion);
             }
@@ -70,9 +61,7 @@ void load_systems(struct load *l, const struct json_at *root)
     if (named && !scenario_system(root->json, name)) {
         load_unknown(l, &chosen, "system", &suggestion, "expected the name of one of \"systems\"");
     }
-    if (report.json) {
-        load_choice(l, &report, "report", load_reports, &l->scenario->report);
-    }
+    load_key_choice(l, root, "report", "report", load_reports, &l->scenario->report);
     struct json_at faults;
     if (l->scenario->report == SCENARIO_PACELC) {
         load_required(l, root, "faults", &faults);

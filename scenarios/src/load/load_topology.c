@@ -7,11 +7,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-static void copy_name(char to[SIM_NAME_MAX], const char *from)
-{
-    snprintf(to, SIM_NAME_MAX, "%s", from);
-}
-
 static uint32_t add_region(struct load *l, const struct json_at *at, const char *name)
 {
     struct sim_plan *plan = l->plan;
@@ -20,29 +15,24 @@ static uint32_t add_region(struct load *l, const struct json_at *at, const char 
             return i;
         }
     }
-    char(*region)[SIM_NAME_MAX] = load_append(l, at, &plan->regions, &plan->region_count,
-                                              SIM_ZONES_MAX, sizeof *plan->regions);
-    if (!region) {
-        return 0;
-    }
-    copy_name(*region, name);
-    return plan->region_count - 1;
+    char region[SIM_NAME_MAX] = "";
+    SIM_APPEND(region, "%s", name);
+    return load_append(l, at, &plan->regions, &plan->region_count, SIM_ZONES_MAX, region,
+                       sizeof region)
+               ? plan->region_count - 1
+               : 0;
 }
 
 static void add_zone(struct load *l, const struct json_at *at, const char *name, const char *region)
 {
     struct sim_plan *plan = l->plan;
-    for (uint32_t i = 0; i < plan->zone_count; i++) {
-        if (strcmp(plan->zones[i].name, name) == 0) {
-            load_error(l, at, "there is a zone \"%s\" already", name);
-            return;
-        }
-    }
-    struct sim_plan_zone *zone =
-        load_append(l, at, &plan->zones, &plan->zone_count, SIM_ZONES_MAX, sizeof *plan->zones);
-    if (zone) {
-        copy_name(zone->name, name);
-        zone->region = add_region(l, at, region);
+    struct sim_plan_zone zone = {.name = ""};
+    SIM_APPEND(zone.name, "%s", name);
+    if (LOAD_FIND(plan, zone, name) < plan->zone_count) {
+        load_error(l, at, "there is a zone \"%s\" already", name);
+    } else if (load_append(l, at, &plan->zones, &plan->zone_count, SIM_ZONES_MAX, &zone,
+                           sizeof zone)) {
+        plan->zones[plan->zone_count - 1].region = add_region(l, at, region);
     }
 }
 
@@ -63,8 +53,7 @@ static bool is_region(struct load *l, const struct json_at *at, const struct reg
         SIM_APPEND(known, "%s %s", i ? "," : "", fits ? regions->names[i] : "...");
         i = fits ? i : regions->count;
     }
-    load_unknown(l, at, "region", &suggestion, known);
-    return false;
+    return load_unknown(l, at, "region", &suggestion, known);
 }
 
 /* "zones": {"a": "us-east-1", "b": "us-east-1"}, each in a region of the matrix. */
@@ -97,17 +86,15 @@ static void load_zone_list(struct load *l, const struct json_at *at, const struc
 static bool load_round_trips(struct load *l, const struct json_at *at, struct regions *regions)
 {
     const size_t errors = l->scenario->error_count;
-    for (const cJSON *row = at->json->child; row; row = row->next) {
-        const struct json_at of_row = {.json = row, .parent = at, .key = row->string};
-        const uint32_t from = regions_add(regions, row->string);
-        if (!cJSON_IsObject(row) || from == REGIONS_MAX) {
+    JSON_EACH (of_row, at) {
+        const uint32_t from = regions_add(regions, of_row.key);
+        if (!cJSON_IsObject(of_row.json) || from == REGIONS_MAX) {
             load_expected(l, &of_row,
                           "a region with its round-trip times, such as \"a\": {\"b\": \"70ms\"}");
             continue;
         }
-        for (const cJSON *cell = row->child; cell; cell = cell->next) {
-            const struct json_at of_cell = {.json = cell, .parent = &of_row, .key = cell->string};
-            const uint32_t to = regions_add(regions, cell->string);
+        JSON_EACH (of_cell, &of_row) {
+            const uint32_t to = regions_add(regions, of_cell.key);
             uint64_t time_ns;
             if (to == REGIONS_MAX) {
                 load_error_key(l, &of_cell, "at most %d regions, with names of 1 to %d bytes",
@@ -244,10 +231,7 @@ void load_topology(struct load *l, const struct json_at *root)
         l->groups_are_known = false;
     }
     load_topology_zones(l, &at);
-    const struct json_at hosts = json_member(&at, "hosts");
-    if (hosts.json) {
-        load_host_knobs(l, &hosts, &l->host);
-    }
+    load_host_knobs(l, &at, "hosts", &l->host);
 }
 
 bool load_zone(struct load *l, const struct json_at *at, uint32_t *zone)
@@ -269,8 +253,7 @@ void load_zones(struct load *l, const struct json_at *at, struct load_zones *zon
         load_zone(l, &one, &zones->zones[0]);
     } else if (many.json && load_array(l, &many, SIM_ZONES_MAX)) {
         uint32_t count = 0;
-        for (const cJSON *json = many.json->child; json; json = json->next) {
-            const struct json_at element = json_element(&many, json, count);
+        JSON_EACH (element, &many) {
             load_zone(l, &element, &zones->zones[count++]);
         }
         if (count == 0) {
@@ -282,13 +265,6 @@ void load_zones(struct load *l, const struct json_at *at, struct load_zones *zon
                    "\"zone\" (or \"zones\", assigned round-robin) is missing: there are %u zones",
                    (unsigned)l->plan->zone_count);
     }
-}
-
-static struct sim_link_rule *add_rule(struct load *l, const struct json_at *at)
-{
-    struct sim_plan *plan = l->plan;
-    return load_append(l, at, &plan->links, &plan->link_count, SIM_LINK_RULES_MAX,
-                       sizeof *plan->links);
 }
 
 static void review_jitter(struct load *l, const struct json_at *rule,
@@ -316,37 +292,27 @@ static void load_rule(struct load *l, const struct json_at *at)
     rule.both_ways = !one_way;
     load_link_knobs(l, at, &rule.change);
     review_jitter(l, at, &rule.change);
-    struct sim_link_rule *new_rule = add_rule(l, at);
-    if (new_rule) {
-        *new_rule = rule;
-    }
+    load_append(l, at, &l->plan->links, &l->plan->link_count, SIM_LINK_RULES_MAX, &rule,
+                sizeof rule);
 }
 
 void load_links(struct load *l, const struct json_at *root)
 {
     const struct json_at topology = json_member(root, "topology");
     const struct json_at at = json_member(&topology, "links");
-    if (!at.json) {
+    if (!cJSON_IsObject(at.json)) {
+        load_each(l, &topology, "links", SIM_LINK_RULES_MAX, load_rule);
         return;
     }
-    if (cJSON_IsObject(at.json)) {
-        /* {"default": knobs}: the same for every link. */
-        JSON_EACH (rule, &at) {
-            if (strcmp(rule.key, "default") == 0) {
-                load_rule(l, &rule);
-            } else {
-                load_error_key(l, &rule,
-                               "unknown key \"%.60s\"; links are an array of rules, or "
-                               "an object with the key default",
-                               rule.key);
-            }
-        }
-        return;
-    }
-    if (!load_array(l, &at, SIM_LINK_RULES_MAX)) {
-        return;
-    }
+    /* {"default": knobs}: the same for every link. */
     JSON_EACH (rule, &at) {
-        load_rule(l, &rule);
+        if (strcmp(rule.key, "default") == 0) {
+            load_rule(l, &rule);
+        } else {
+            load_error_key(l, &rule,
+                           "unknown key \"%.60s\"; links are an array of rules, or "
+                           "an object with the key default",
+                           rule.key);
+        }
     }
 }

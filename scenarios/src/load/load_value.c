@@ -68,20 +68,22 @@ static void report(struct load *l, const struct json_at *at, bool at_key, const 
     vsnprintf(error->message + used, sizeof error->message - (size_t)used, format, arguments);
 }
 
-void load_error(struct load *l, const struct json_at *at, const char *format, ...)
+bool load_error(struct load *l, const struct json_at *at, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     report(l, at, false, format, arguments);
     va_end(arguments);
+    return false;
 }
 
-void load_error_key(struct load *l, const struct json_at *at, const char *format, ...)
+bool load_error_key(struct load *l, const struct json_at *at, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     report(l, at, true, format, arguments);
     va_end(arguments);
+    return false;
 }
 
 /* A number as JSON has it; 15 digits give back every decimal of at most 15 digits. */
@@ -90,7 +92,7 @@ static void format_number(const cJSON *json, char *text, size_t size_bytes)
     snprintf(text, size_bytes, "%.15g", json->valuedouble);
 }
 
-void load_expected(struct load *l, const struct json_at *at, const char *expected)
+bool load_expected(struct load *l, const struct json_at *at, const char *expected)
 {
     const cJSON *json = at->json;
     char found[64];
@@ -109,18 +111,17 @@ void load_expected(struct load *l, const struct json_at *at, const char *expecte
                  : cJSON_IsFalse(json) ? "false"
                                        : "null");
     }
-    load_error(l, at, "expected %s, found %s", expected, found);
+    return load_error(l, at, "expected %s, found %s", expected, found);
 }
 
-void load_unknown(struct load *l, const struct json_at *at, const char *what,
+bool load_unknown(struct load *l, const struct json_at *at, const char *what,
                   const struct suggestion *suggestion, const char *otherwise)
 {
     if (suggestion->nearest) {
-        load_error(l, at, "there is no %s \"%.60s\"; did you mean \"%.60s\"? %s", what,
-                   suggestion->word, suggestion->nearest, otherwise);
-    } else {
-        load_error(l, at, "there is no %s \"%.60s\"; %s", what, suggestion->word, otherwise);
+        return load_error(l, at, "there is no %s \"%.60s\"; did you mean \"%.60s\"? %s", what,
+                          suggestion->word, suggestion->nearest, otherwise);
     }
+    return load_error(l, at, "there is no %s \"%.60s\"; %s", what, suggestion->word, otherwise);
 }
 
 /* ---- Objects and arrays ------------------------------------------------------------------ */
@@ -188,8 +189,7 @@ static bool check_object(struct load *l, const struct json_at *at, const char *n
         char expected[200];
         list_names(keys, known, sizeof known);
         snprintf(expected, sizeof expected, "an object with the keys %s", known);
-        load_expected(l, at, expected);
-        return false;
+        return load_expected(l, at, expected);
     }
     JSON_EACH (key, at) {
         if (!suggest_is_listed(keys, key.key)) {
@@ -269,13 +269,11 @@ bool load_knob_object(struct load *l, const struct json_at *at, const struct sim
 bool load_array(struct load *l, const struct json_at *at, uint32_t limit)
 {
     if (!cJSON_IsArray(at->json)) {
-        load_expected(l, at, "an array");
-        return false;
+        return load_expected(l, at, "an array");
     }
     const int count = cJSON_GetArraySize(at->json);
     if ((uint32_t)count > limit) {
-        load_error(l, at, "there are %d entries; the limit is %" PRIu32, count, limit);
-        return false;
+        return load_error(l, at, "there are %d entries; the limit is %" PRIu32, count, limit);
     }
     return true;
 }
@@ -284,10 +282,7 @@ bool load_required(struct load *l, const struct json_at *object, const char *key
                    struct json_at *member)
 {
     *member = json_member(object, key);
-    if (!member->json) {
-        load_error(l, object, "\"%s\" is missing", key);
-    }
-    return member->json != NULL;
+    return member->json || load_error(l, object, "\"%s\" is missing", key);
 }
 
 /* ---- Values ------------------------------------------------------------------------------ */
@@ -295,8 +290,7 @@ bool load_required(struct load *l, const struct json_at *object, const char *key
 bool load_text(struct load *l, const struct json_at *at, const char **text)
 {
     if (!cJSON_IsString(at->json)) {
-        load_expected(l, at, "a string");
-        return false;
+        return load_expected(l, at, "a string");
     }
     *text = at->json->valuestring;
     return true;
@@ -329,8 +323,7 @@ bool load_quantity(struct load *l, const struct json_at *at, enum units_class cl
     }
     uint64_t parsed = 0;
     if (units_parse(text, class, &parsed, problem)) {
-        load_error(l, at, "\"%.40s\": %s", text, problem);
-        return false;
+        return load_error(l, at, "\"%.40s\": %s", text, problem);
     }
     *value = parsed;
     return true;
@@ -346,11 +339,24 @@ bool load_signed(struct load *l, const struct json_at *at, enum units_class clas
     }
     int64_t parsed = 0;
     if (units_parse_signed(text, class, &parsed, problem)) {
-        load_error(l, at, "\"%.40s\": %s", text, problem);
-        return false;
+        return load_error(l, at, "\"%.40s\": %s", text, problem);
     }
     *value = parsed;
     return true;
+}
+
+bool load_range(struct load *l, const struct json_at *at, enum units_class class, uint64_t *low,
+                uint64_t *high)
+{
+    if (!cJSON_IsString(at->json)) {
+        const bool good = load_quantity(l, at, class, low);
+        *high = *low;
+        return good;
+    }
+    char problem[UNITS_PROBLEM_MAX];
+    const char *text = at->json->valuestring;
+    return !units_parse_range(text, class, low, high, problem) ||
+           load_error(l, at, "\"%.40s\": %s", text, problem);
 }
 
 bool load_probability(struct load *l, const struct json_at *at, uint32_t *ppm)
@@ -360,9 +366,8 @@ bool load_probability(struct load *l, const struct json_at *at, uint32_t *ppm)
         return false;
     }
     if (value > SIM_PPM) {
-        load_error(l, at, "a probability must be at most 100%%, but is %s",
-                   units_format(value, UNITS_SHARE).text);
-        return false;
+        return load_error(l, at, "a probability must be at most 100%%, but is %s",
+                          units_format(value, UNITS_SHARE).text);
     }
     *ppm = (uint32_t)value;
     return true;
@@ -373,13 +378,12 @@ bool load_count(struct load *l, const struct json_at *at, uint64_t minimum, uint
 {
     int64_t number = 0;
     if (!json_is_integer(at->json, &number)) {
-        load_expected(l, at, "a whole number");
-        return false;
+        return load_expected(l, at, "a whole number");
     }
     if (number < 0 || (uint64_t)number < minimum || (uint64_t)number > maximum) {
-        load_error(l, at, "expected a number from %" PRIu64 " to %" PRIu64 ", found %" PRId64,
-                   minimum, maximum, number);
-        return false;
+        return load_error(l, at,
+                          "expected a number from %" PRIu64 " to %" PRIu64 ", found %" PRId64,
+                          minimum, maximum, number);
     }
     *value = (uint64_t)number;
     return true;
@@ -388,8 +392,7 @@ bool load_count(struct load *l, const struct json_at *at, uint64_t minimum, uint
 bool load_bool(struct load *l, const struct json_at *at, bool *value)
 {
     if (!cJSON_IsBool(at->json)) {
-        load_expected(l, at, "true or false");
-        return false;
+        return load_expected(l, at, "true or false");
     }
     *value = cJSON_IsTrue(at->json);
     return true;
@@ -434,8 +437,7 @@ bool load_choice(struct load *l, const struct json_at *at, const char *what,
     char known[180];
     list_names(choices, list, sizeof list);
     snprintf(known, sizeof known, "known: %s", list);
-    load_unknown(l, at, what, &suggestion, known);
-    return false;
+    return load_unknown(l, at, what, &suggestion, known);
 }
 
 bool load_name(struct load *l, const struct json_at *at, size_t length_max, const char **name)
@@ -450,13 +452,11 @@ bool load_name(struct load *l, const struct json_at *at, size_t length_max, cons
                         (*p >= '0' && *p <= '9') || *p == '_' || *p == '-' || *p == '.');
     }
     if (!good) {
-        load_expected(l, at, "a name: a letter, then letters, digits, '_', '-' or '.'");
-        return false;
+        return load_expected(l, at, "a name: a letter, then letters, digits, '_', '-' or '.'");
     }
     if (strlen(text) > length_max) {
-        load_error(l, at, "this name has %zu characters; the limit is %zu", strlen(text),
-                   length_max);
-        return false;
+        return load_error(l, at, "this name has %zu characters; the limit is %zu", strlen(text),
+                          length_max);
     }
     *name = text;
     return true;
@@ -476,20 +476,33 @@ bool load_key_count(struct load *l, const struct json_at *object, const char *ke
     return !at.json || load_count(l, &at, minimum, maximum, value);
 }
 
-void *load_append(struct load *l, const struct json_at *at, void *array_pointer, uint32_t *count,
-                  uint32_t limit, size_t element_bytes)
+bool load_key_choice(struct load *l, const struct json_at *object, const char *key,
+                     const char *what, const char *const *choices, uint32_t *value)
+{
+    const struct json_at at = json_member(object, key);
+    return !at.json || load_choice(l, &at, what, choices, value);
+}
+
+bool load_key_text(struct load *l, const struct json_at *object, const char *key, const char **text)
+{
+    const struct json_at at = json_member(object, key);
+    return !at.json || load_text(l, &at, text);
+}
+
+bool load_append(struct load *l, const struct json_at *at, void *array_pointer, uint32_t *count,
+                 uint32_t limit, const void *element, size_t element_bytes)
 {
     if (*count >= limit) {
-        load_error(l, at, "too many; the limit for a scenario is %" PRIu32, limit);
-        return NULL;
+        return load_error(l, at, "too many; the limit for a scenario is %" PRIu32, limit);
     }
     if (!sim_heap_room(array_pointer, *count, element_bytes)) {
         l->out_of_memory = true;
-        return NULL;
+        return false;
     }
     char *array;
     memcpy(&array, array_pointer, sizeof array);
-    return memset(array + (*count)++ * element_bytes, 0, element_bytes);
+    memcpy(array + (*count)++ * element_bytes, element, element_bytes);
+    return true;
 }
 
 void load_each(struct load *l, const struct json_at *object, const char *key, uint32_t count_max,
@@ -501,6 +514,15 @@ void load_each(struct load *l, const struct json_at *object, const char *key, ui
             load_one(l, &element);
         }
     }
+}
+
+uint32_t load_find_row(const void *rows, size_t row_bytes, uint32_t count, const char *name)
+{
+    uint32_t i = 0;
+    while (i < count && strcmp((const char *)rows + i * row_bytes, name) != 0) {
+        i++;
+    }
+    return i;
 }
 
 bool load_listed(struct load *l, const struct json_at *at, const struct load_list *list,
@@ -518,8 +540,5 @@ bool load_listed(struct load *l, const struct json_at *at, const struct load_lis
         }
         suggest_consider(&suggestion, name);
     }
-    if (list->what) {
-        load_unknown(l, at, list->what, &suggestion, list->hint);
-    }
-    return false;
+    return list->what && load_unknown(l, at, list->what, &suggestion, list->hint);
 }
