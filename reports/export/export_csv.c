@@ -62,9 +62,8 @@ enum sim_status export_csv(struct export *x)
     fputc('\n', x->out);
     while (export_row(rows)) {
         for (int i = 0; i < columns; i++) {
-            const char *text = (const char *)sqlite3_column_text(rows, i);
             fputs(i ? "," : "", x->out);
-            csv_put_cell(text ? text : "", false, x->out);
+            csv_put_cell(reading_text(rows, i, ""), false, x->out);
         }
         fputc('\n', x->out);
     }

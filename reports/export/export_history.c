@@ -65,13 +65,10 @@ static enum sim_status add_parts(struct export *x, struct export_history *h, sql
 static enum sim_status add_operation(struct export *x, struct export_history *h, sqlite3_stmt *row,
                                      sqlite3_stmt *parts, bool *more)
 {
-    if (!sim_heap_room(&h->operations, h->operation_count, sizeof *h->operations)) {
-        return export_fail(x, SIM_ENOMEM, "out of memory");
-    }
     const uint32_t function = (uint32_t)sqlite3_column_int(row, 2);
-    const char *asked = (const char *)sqlite3_column_text(row, 10);
-    const uint32_t store = export_store(h, asked ? asked : "");
-    if (store == UINT32_MAX) {
+    const uint32_t store = export_store(h, reading_text(row, 10, ""));
+    if (store == UINT32_MAX ||
+        !sim_heap_room(&h->operations, h->operation_count, sizeof *h->operations)) {
         return export_fail(x, SIM_ENOMEM, "out of memory");
     }
     struct export_operation *o = &h->operations[h->operation_count++];

@@ -306,16 +306,15 @@ static enum sim_status put_spans(struct drawing *d, const char *category, const 
         const uint64_t pid = sqlite3_column_type(rows, 3) == SQLITE_NULL
                                  ? pid_of((uint32_t)d->trace.node_count)
                                  : pid_of((uint32_t)sqlite3_column_int64(rows, 3));
-        const char *name = (const char *)sqlite3_column_text(rows, 4);
-        const char *end = (const char *)sqlite3_column_text(rows, 5);
+        const char *name = reading_text(rows, 4, "?");
         if (!is_shown(d, from_ns) && !is_shown(d, to_ns)) {
             continue;
         }
-        put_head(d, "b", pid, TRACK_EVENTS, from_ns, category, name ? name : "?");
+        put_head(d, "b", pid, TRACK_EVENTS, from_ns, category, name);
         fprintf(d->x->out, ",\"id\":%" PRIu64 "}", id);
-        put_head(d, "e", pid, TRACK_EVENTS, to_ns, category, name ? name : "?");
+        put_head(d, "e", pid, TRACK_EVENTS, to_ns, category, name);
         fprintf(d->x->out, ",\"id\":%" PRIu64 ",\"args\":{\"end\":", id);
-        put_text(d->x->out, end ? end : "");
+        put_text(d->x->out, reading_text(rows, 5, ""));
         fputs("}}", d->x->out);
     }
     return export_done(d->x, rows);

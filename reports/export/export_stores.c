@@ -1,5 +1,6 @@
 /* The stores of a history: each group of nodes has separate registers and lists. */
 #include "reports/export/export_internal.h"
+#include "sim/base/heap.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,11 +12,9 @@ uint32_t export_store(struct export_history *h, const char *name)
         i++;
     }
     if (i == h->store_count) {
-        void *larger = realloc(h->stores, (i + (size_t)1) * sizeof *h->stores);
-        if (!larger) {
+        if (!sim_heap_room(&h->stores, i, sizeof *h->stores)) {
             return UINT32_MAX;
         }
-        h->stores = larger;
         (void)snprintf(h->stores[i], sizeof *h->stores, "%s", name);
         h->store_count++;
     }

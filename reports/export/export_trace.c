@@ -11,96 +11,57 @@ struct export_word_row { /* Sorted by what, owner and id. */
     char *text;
 };
 
-/* Room for as many elements as the recording says there are, in *limit. */
-static void *room(struct export *x, const char *count_sql, size_t element_bytes, size_t *limit)
+/* The readers of a row return false if out of memory. */
+static bool read_event(sqlite3_stmt *row, void *element)
 {
-    const int64_t count = reading_number(x->reading, count_sql, 0);
-    void *array = count >= 0 && (uint64_t)count < SIZE_MAX / element_bytes - 1
-                      ? calloc((size_t)count + 1, element_bytes)
+    ((struct export_event *)element)->record = reading_record(row);
+    return true;
+}
+
+static bool read_node(sqlite3_stmt *row, void *element)
+{
+    struct export_node *node = element;
+    node->name = strdup(reading_text(row, 0, "?"));
+    node->kind = (uint64_t)sqlite3_column_int64(row, 1);
+    return node->name != NULL;
+}
+
+static bool read_word(sqlite3_stmt *row, void *element)
+{
+    struct export_word_row *word = element;
+    (void)snprintf(word->what, sizeof word->what, "%s", reading_text(row, 0, ""));
+    word->owner = (uint64_t)sqlite3_column_int64(row, 1);
+    word->id = (uint64_t)sqlite3_column_int64(row, 2);
+    word->text = strdup(reading_text(row, 3, "?"));
+    return word->text != NULL;
+}
+
+/* A new array of the rows of `sql`, which `count_sql` counts. Does nothing unless *status is
+ * SIM_OK. */
+static void *read_rows(struct export *x, enum sim_status *status, const char *count_sql,
+                       const char *sql, bool (*read)(sqlite3_stmt *row, void *element),
+                       size_t element_bytes, size_t *count)
+{
+    if (*status != SIM_OK) {
+        return NULL;
+    }
+    const int64_t limit = reading_number(x->reading, count_sql, 0);
+    char *array = limit >= 0 && (uint64_t)limit < SIZE_MAX / element_bytes - 1
+                      ? calloc((size_t)limit + 1, element_bytes)
                       : NULL;
-    *limit = array ? (size_t)count : 0;
-    if (!array) {
-        (void)export_fail(x, SIM_ENOMEM, "out of memory for the events of the run");
+    sqlite3_stmt *rows = array ? export_query(x, sql) : NULL;
+    if (!rows) {
+        *status = array ? SIM_EINVAL
+                        : export_fail(x, SIM_ENOMEM, "out of memory for the events of the run");
+        return array;
     }
+    bool good = true;
+    while (good && *count < (size_t)limit && export_row(rows)) {
+        good = read(rows, array + (*count)++ * element_bytes);
+    }
+    const enum sim_status done = export_done(x, rows);
+    *status = good ? done : export_fail(x, SIM_ENOMEM, "out of memory");
     return array;
-}
-
-static enum sim_status read_events(struct export *x, struct export_trace *t)
-{
-    size_t limit;
-    t->events = room(x, "select count(*) from event", sizeof *t->events, &limit);
-    if (!t->events) {
-        return SIM_ENOMEM;
-    }
-    sqlite3_stmt *rows = export_query(x, "select sequence, time_ns, kind, node, peer, detail, "
-                                         "size_bytes, a, b from event order by sequence");
-    if (!rows) {
-        return SIM_EINVAL;
-    }
-    while (t->event_count < limit && export_row(rows)) {
-        t->events[t->event_count++].record = (struct sim_record){
-            .sequence = (uint64_t)sqlite3_column_int64(rows, 0),
-            .time_ns = (uint64_t)sqlite3_column_int64(rows, 1),
-            .kind = (uint16_t)sqlite3_column_int(rows, 2),
-            .node = reading_node(rows, 3),
-            .peer = reading_node(rows, 4),
-            .detail = (uint16_t)sqlite3_column_int(rows, 5),
-            .size_bytes = (uint32_t)sqlite3_column_int64(rows, 6),
-            .a = (uint64_t)sqlite3_column_int64(rows, 7),
-            .b = (uint64_t)sqlite3_column_int64(rows, 8),
-        };
-    }
-    return export_done(x, rows);
-}
-
-static enum sim_status read_nodes(struct export *x, struct export_trace *t)
-{
-    size_t limit;
-    t->nodes = room(x, "select count(*) from node", sizeof *t->nodes, &limit);
-    if (!t->nodes) {
-        return SIM_ENOMEM;
-    }
-    sqlite3_stmt *rows = export_query(x, "select name, kind_id from node order by node");
-    if (!rows) {
-        return SIM_EINVAL;
-    }
-    enum sim_status status = SIM_OK;
-    while (status == SIM_OK && t->node_count < limit && export_row(rows)) {
-        struct export_node *node = &t->nodes[t->node_count++];
-        const char *name = (const char *)sqlite3_column_text(rows, 0);
-        node->name = strdup(name ? name : "?");
-        node->kind = (uint64_t)sqlite3_column_int64(rows, 1);
-        status = node->name ? SIM_OK : export_fail(x, SIM_ENOMEM, "out of memory");
-    }
-    const enum sim_status done = export_done(x, rows);
-    return status != SIM_OK ? status : done;
-}
-
-static enum sim_status read_words(struct export *x, struct export_trace *t)
-{
-    size_t limit;
-    t->words = room(x, "select count(*) from name", sizeof *t->words, &limit);
-    if (!t->words) {
-        return SIM_ENOMEM;
-    }
-    sqlite3_stmt *rows =
-        export_query(x, "select what, owner, id, text from name order by what, owner, id");
-    if (!rows) {
-        return SIM_EINVAL;
-    }
-    enum sim_status status = SIM_OK;
-    while (status == SIM_OK && t->word_count < limit && export_row(rows)) {
-        struct export_word_row *word = &t->words[t->word_count++];
-        const char *what = (const char *)sqlite3_column_text(rows, 0);
-        const char *text = (const char *)sqlite3_column_text(rows, 3);
-        (void)snprintf(word->what, sizeof word->what, "%s", what ? what : "");
-        word->owner = (uint64_t)sqlite3_column_int64(rows, 1);
-        word->id = (uint64_t)sqlite3_column_int64(rows, 2);
-        word->text = strdup(text ? text : "?");
-        status = word->text ? SIM_OK : export_fail(x, SIM_ENOMEM, "out of memory");
-    }
-    const enum sim_status done = export_done(x, rows);
-    return status != SIM_OK ? status : done;
 }
 
 static int compare_words(const void *left, const void *right)
@@ -167,9 +128,15 @@ static enum sim_status check_nodes(struct export *x, const struct export_trace *
 enum sim_status export_trace_load(struct export *x, struct export_trace *trace)
 {
     *trace = (struct export_trace){.events = NULL};
-    enum sim_status status = read_nodes(x, trace);
-    status = status == SIM_OK ? read_words(x, trace) : status;
-    status = status == SIM_OK ? read_events(x, trace) : status;
+    enum sim_status status = SIM_OK;
+    trace->nodes = read_rows(x, &status, "select count(*) from node",
+                             "select name, kind_id from node order by node", read_node,
+                             sizeof *trace->nodes, &trace->node_count);
+    trace->words = read_rows(x, &status, "select count(*) from name",
+                             "select what, owner, id, text from name order by what, owner, id",
+                             read_word, sizeof *trace->words, &trace->word_count);
+    trace->events = read_rows(x, &status, "select count(*) from event", READING_EVENTS, read_event,
+                              sizeof *trace->events, &trace->event_count);
     status = status == SIM_OK ? check_nodes(x, trace) : status;
     return status == SIM_OK ? join(x, trace) : status;
 }

@@ -36,15 +36,7 @@ static bool next_recorded(struct compare *compare, struct sim_record *r)
         compare->broken |= got != SQLITE_DONE;
         return false;
     }
-    *r = (struct sim_record){.sequence = (uint64_t)sqlite3_column_int64(s, 0),
-                             .time_ns = (uint64_t)sqlite3_column_int64(s, 1),
-                             .kind = (uint16_t)sqlite3_column_int(s, 2),
-                             .node = reading_node(s, 3),
-                             .peer = reading_node(s, 4),
-                             .detail = (uint16_t)sqlite3_column_int(s, 5),
-                             .size_bytes = (uint32_t)sqlite3_column_int64(s, 6),
-                             .a = (uint64_t)sqlite3_column_int64(s, 7),
-                             .b = (uint64_t)sqlite3_column_int64(s, 8)};
+    *r = reading_record(s);
     return true;
 }
 
@@ -109,10 +101,7 @@ struct compare *compare_new(struct reading *reading, char *error, size_t error_b
         return compare;
     }
     compare->sink.kinds = recording_level_kinds(reading_level(reading));
-    compare->events = reading_query(reading,
-                                    "select sequence, time_ns, kind, node, peer, detail, "
-                                    "size_bytes, a, b from event order by sequence",
-                                    error, error_bytes);
+    compare->events = reading_query(reading, READING_EVENTS, error, error_bytes);
     if (!compare->events) {
         compare_free(compare);
         return NULL;

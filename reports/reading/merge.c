@@ -57,17 +57,12 @@ static char *ask(sqlite3 *db, const char *sql, const char *parameter)
     return text;
 }
 
-static bool execute(sqlite3 *db, const char *sql)
-{
-    return sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
-}
-
 /* Run a statement whose %Q is the URI of a file. */
 static bool execute_on(sqlite3 *db, const char *format, const char *file, const char *parameters)
 {
     char *uri = opening_uri(file, parameters);
     char *sql = uri ? sqlite3_mprintf(format, uri) : NULL;
-    const bool done = sql && execute(db, sql);
+    const bool done = sql && opening_execute(db, sql);
     sqlite3_free(sql);
     sqlite3_free(uri);
     return done;
@@ -175,16 +170,16 @@ static enum sim_status add_part(struct reading *part, const char *file, char *er
     }
     const enum sim_status status = compare_part(db, reading_file(part), error, error_bytes);
     if (status == SIM_OK &&
-        !execute(db, "begin;"
-                     "delete from merged.run where seed in (select seed from main.run) "
-                     "and signal = 9;"
-                     "insert or ignore into merged.run select * from main.run;"
-                     "insert or ignore into merged.judged select * from main.judged;"
-                     "insert or ignore into merged.finding select * from main.finding;"
-                     "insert or ignore into merged.measured select * from main.measured;"
-                     "delete from merged.over_seeds where value = 'not tested' "
-                     "and expected not in (select expected from main.over_seeds);"
-                     "commit")) {
+        !opening_execute(db, "begin;"
+                             "delete from merged.run where seed in (select seed from main.run) "
+                             "and signal = 9;"
+                             "insert or ignore into merged.run select * from main.run;"
+                             "insert or ignore into merged.judged select * from main.judged;"
+                             "insert or ignore into merged.finding select * from main.finding;"
+                             "insert or ignore into merged.measured select * from main.measured;"
+                             "delete from merged.over_seeds where value = 'not tested' "
+                             "and expected not in (select expected from main.over_seeds);"
+                             "commit")) {
         return fail(part, file, error, error_bytes);
     }
     return status;
@@ -192,12 +187,9 @@ static enum sim_status add_part(struct reading *part, const char *file, char *er
 
 static uint64_t number(sqlite3 *db, const char *sql)
 {
-    sqlite3_stmt *s = NULL;
-    uint64_t value = 0;
-    if (sqlite3_prepare_v2(db, sql, -1, &s, NULL) == SQLITE_OK && sqlite3_step(s) == SQLITE_ROW) {
-        value = (uint64_t)sqlite3_column_int64(s, 0);
-    }
-    sqlite3_finalize(s);
+    sqlite3_stmt *row = opening_first_row(db, sql);
+    const uint64_t value = row ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
+    sqlite3_finalize(row);
     return value;
 }
 
@@ -250,8 +242,8 @@ static void sum_up(sqlite3 *db, struct merge *merge)
         db, "select group_concat(expected, '; ') from over_seeds where value = 'not tested'", NULL);
     snprintf(merge->untested, sizeof merge->untested, "%s", untested ? untested : "");
     sqlite3_free(untested);
-    (void)execute(db, merge->missing ? "update recording set state = 'unfinished'"
-                                     : "update recording set state = 'finished'");
+    (void)opening_execute(db, merge->missing ? "update recording set state = 'unfinished'"
+                                             : "update recording set state = 'finished'");
 }
 
 static int compare_seeds(const void *a, const void *b)
@@ -299,7 +291,7 @@ static enum sim_status merge_sorted(struct merge *merge, const char *file, const
         reading_close(part);
     }
     sqlite3 *db = status == SIM_OK ? open_output(file) : NULL;
-    if (db && execute(db, "pragma journal_mode = off; pragma synchronous = off")) {
+    if (db && opening_execute(db, "pragma journal_mode = off; pragma synchronous = off")) {
         sum_up(db, merge);
     } else if (status == SIM_OK) {
         snprintf(error, error_bytes, "cannot write %s", file);
@@ -331,7 +323,7 @@ bool merge_set_over_seeds(const char *file, const char *expected, const char *va
     sqlite3 *db = open_output(file);
     char *sql = sqlite3_mprintf("insert or replace into over_seeds values (%Q, %Q, %d)", expected,
                                 value, met);
-    const bool stored = sql && db && execute(db, sql);
+    const bool stored = sql && db && opening_execute(db, sql);
     sqlite3_free(sql);
     sqlite3_close(db);
     return stored;

@@ -94,17 +94,12 @@ static void has_column(sqlite3_context *context, int count, sqlite3_value **argu
     sqlite3_result_int(context, table && has(sqlite3_user_data(context), table, column));
 }
 
-static bool execute(sqlite3 *db, const char *sql)
-{
-    return sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
-}
-
 static bool follow(sqlite3 *copy, sqlite3 *present, const char *query)
 {
     sqlite3_stmt *rows = NULL;
     bool good = sqlite3_prepare_v2(present, query, -1, &rows, NULL) == SQLITE_OK;
     while (good && sqlite3_step(rows) == SQLITE_ROW) {
-        good = execute(copy, (const char *)sqlite3_column_text(rows, 0));
+        good = opening_execute(copy, (const char *)sqlite3_column_text(rows, 0));
     }
     return sqlite3_finalize(rows) == SQLITE_OK && good;
 }
@@ -118,8 +113,8 @@ static bool convert(sqlite3 *copy, sqlite3 *present, int64_t format)
     sqlite3_db_config(copy, SQLITE_DBCONFIG_LEGACY_ALTER_TABLE, 1, NULL);
     const bool history = has(copy, "node", NULL);
     if (format == 2 &&
-        (!execute(copy, set_aside_2) ||
-         (history && !execute(copy, "alter table operation rename to old_operation")))) {
+        (!opening_execute(copy, set_aside_2) ||
+         (history && !opening_execute(copy, "alter table operation rename to old_operation")))) {
         return false;
     }
     if (!follow(copy, present, format == 2 ? drop_views_2 : drop_views) ||
@@ -127,10 +122,11 @@ static bool convert(sqlite3 *copy, sqlite3 *present, int64_t format)
         !follow(copy, present, add_views)) {
         return false;
     }
-    if (format == 2 && (!execute(copy, outcomes_2) || (history && !execute(copy, history_2)))) {
+    if (format == 2 &&
+        (!opening_execute(copy, outcomes_2) || (history && !opening_execute(copy, history_2)))) {
         return false;
     }
-    return execute(copy, labels) && execute(copy, version);
+    return opening_execute(copy, labels) && opening_execute(copy, version);
 }
 
 static bool copy_pages(sqlite3 *copy, sqlite3 *old)
@@ -163,10 +159,10 @@ sqlite3 *migrate(sqlite3 *old, int64_t format, const char *file, char *error, si
     sqlite3 *copy = NULL;
     const bool ready = sqlite3_open_v2("", &copy, flags, NULL) == SQLITE_OK &&
                        sqlite3_open_v2(":memory:", &present, flags, NULL) == SQLITE_OK &&
-                       execute(present, (const char *)recording_schema) &&
+                       opening_execute(present, (const char *)recording_schema) &&
                        sqlite3_create_function(present, "has_column", 2, SQLITE_UTF8, copy,
                                                has_column, NULL, NULL) == SQLITE_OK;
-    const bool done = ready && execute(copy, "pragma journal_mode = off") &&
+    const bool done = ready && opening_execute(copy, "pragma journal_mode = off") &&
                       copy_pages(copy, old) && convert(copy, present, format);
     if (!done) {
         describe(ready ? copy : NULL, file, error, error_bytes);

@@ -51,13 +51,29 @@ void opening_describe(sqlite3 *db, const char *file, char *error, size_t error_b
     }
 }
 
+bool opening_execute(sqlite3 *db, const char *sql)
+{
+    return sqlite3_exec(db, sql, NULL, NULL, NULL) == SQLITE_OK;
+}
+
+sqlite3_stmt *opening_first_row(sqlite3 *db, const char *sql)
+{
+    sqlite3_stmt *row = NULL;
+    if (sqlite3_prepare_v2(db, sql, -1, &row, NULL) == SQLITE_OK &&
+        sqlite3_step(row) == SQLITE_ROW) {
+        return row;
+    }
+    sqlite3_finalize(row);
+    return NULL;
+}
+
 /* SQLite looks at a file, and at its journal, only when a query needs it. */
 static bool connect(sqlite3 **db, const char *file, const char *parameters)
 {
     char *uri = opening_uri(file, parameters);
     const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX;
     const bool connected = uri && sqlite3_open_v2(uri, db, flags, NULL) == SQLITE_OK &&
-                           sqlite3_exec(*db, "pragma user_version", NULL, NULL, NULL) == SQLITE_OK;
+                           opening_execute(*db, "pragma user_version");
     sqlite3_free(uri);
     return connected;
 }
@@ -103,11 +119,9 @@ static int copy_file(const char *from, const char *to)
 
 static bool is_intact(sqlite3 *db)
 {
-    sqlite3_stmt *check = NULL;
+    sqlite3_stmt *check = opening_first_row(db, "pragma quick_check(1)");
     const bool intact =
-        sqlite3_prepare_v2(db, "pragma quick_check(1)", -1, &check, NULL) == SQLITE_OK &&
-        sqlite3_step(check) == SQLITE_ROW &&
-        sqlite3_stricmp((const char *)sqlite3_column_text(check, 0), "ok") == 0;
+        check && sqlite3_stricmp((const char *)sqlite3_column_text(check, 0), "ok") == 0;
     sqlite3_finalize(check);
     return intact;
 }
@@ -125,10 +139,8 @@ static sqlite3 *recover(const char *file, const char *real, const char *suffix, 
     problem =
         problem ? problem : copy_file(joined(real, suffix).text, joined(copy.text, suffix).text);
     sqlite3 *db = NULL;
-    const bool recovered =
-        !problem && connect(&db, copy.text, "mode=rw") &&
-        sqlite3_exec(db, "pragma journal_mode = off", NULL, NULL, NULL) == SQLITE_OK &&
-        is_intact(db);
+    const bool recovered = !problem && connect(&db, copy.text, "mode=rw") &&
+                           opening_execute(db, "pragma journal_mode = off") && is_intact(db);
     if (problem) {
         (void)snprintf(error, error_bytes,
                        "%s has to be recovered from %s%s, but no copy can be made in %s: %s. Set "

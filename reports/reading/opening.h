@@ -18,4 +18,9 @@ sqlite3 *opening_connect(const char *file, char *error, size_t error_bytes);
 /* Put the last error of a connection to `file` into a sentence. */
 void opening_describe(sqlite3 *db, const char *file, char *error, size_t error_bytes);
 
+/* Run statements that return no rows. */
+bool opening_execute(sqlite3 *db, const char *sql);
+/* A query at its first row, to be finalized; NULL if it has none or fails. */
+sqlite3_stmt *opening_first_row(sqlite3 *db, const char *sql);
+
 #endif

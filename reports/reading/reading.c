@@ -59,13 +59,10 @@ sqlite3_stmt *reading_query(struct reading *reading, const char *sql, char *erro
 
 static bool pragma(struct reading *reading, const char *sql, int64_t *value)
 {
-    sqlite3_stmt *statement = NULL;
-    const bool found = sqlite3_prepare_v2(reading->db, sql, -1, &statement, NULL) == SQLITE_OK &&
-                       sqlite3_step(statement) == SQLITE_ROW;
-    if (found) {
-        *value = sqlite3_column_int64(statement, 0);
-    }
-    sqlite3_finalize(statement);
+    sqlite3_stmt *row = opening_first_row(reading->db, sql);
+    const bool found = row != NULL;
+    *value = found ? sqlite3_column_int64(row, 0) : 0;
+    sqlite3_finalize(row);
     return found;
 }
 
@@ -73,13 +70,9 @@ static bool pragma(struct reading *reading, const char *sql, int64_t *value)
 static void describe_version(struct reading *reading, int64_t format, char *error,
                              size_t error_bytes)
 {
-    sqlite3_stmt *statement = NULL;
-    const char *program = NULL;
-    if (sqlite3_prepare_v2(reading->db, "select program_version from recording", -1, &statement,
-                           NULL) == SQLITE_OK &&
-        sqlite3_step(statement) == SQLITE_ROW) {
-        program = (const char *)sqlite3_column_text(statement, 0);
-    }
+    sqlite3_stmt *statement =
+        opening_first_row(reading->db, "select program_version from recording");
+    const char *program = statement ? reading_text(statement, 0, NULL) : NULL;
     const bool newer = format > RECORDING_VERSION;
     snprintf(error, error_bytes,
              "%s is a recording of format %" PRId64 ", made by %s version of this program%s%s, "
@@ -242,12 +235,9 @@ enum recording_level reading_level(const struct reading *reading)
 
 int64_t reading_number(struct reading *reading, const char *sql, int64_t otherwise)
 {
-    sqlite3_stmt *statement = NULL;
-    int64_t value = otherwise;
-    if (sqlite3_prepare_v2(reading->db, sql, -1, &statement, NULL) == SQLITE_OK &&
-        sqlite3_step(statement) == SQLITE_ROW && sqlite3_column_type(statement, 0) != SQLITE_NULL) {
-        value = sqlite3_column_int64(statement, 0);
-    }
+    sqlite3_stmt *statement = opening_first_row(reading->db, sql);
+    const bool found = statement && sqlite3_column_type(statement, 0) != SQLITE_NULL;
+    const int64_t value = found ? sqlite3_column_int64(statement, 0) : otherwise;
     reading->damaged |= sqlite3_errcode(reading->db) == SQLITE_CORRUPT;
     sqlite3_finalize(statement);
     return value;
@@ -257,14 +247,12 @@ int64_t reading_number(struct reading *reading, const char *sql, int64_t otherwi
 
 static char *column_text(sqlite3_stmt *statement, int column)
 {
-    const char *text = (const char *)sqlite3_column_text(statement, column);
-    return strdup(text ? text : "");
+    return strdup(reading_text(statement, column, ""));
 }
 
 static uint64_t column_hash(sqlite3_stmt *statement, int column)
 {
-    const char *text = (const char *)sqlite3_column_text(statement, column);
-    return text ? strtoull(text, NULL, 16) : 0;
+    return strtoull(reading_text(statement, column, "0"), NULL, 16);
 }
 
 /* Make the next row of a query current; false, with a sentence, if there is none. */
@@ -297,80 +285,64 @@ static bool load_identity(struct reading *reading, char *error, size_t error_byt
     return found;
 }
 
-static bool load_sets(struct reading *reading, char *error, size_t error_bytes)
+static void read_set(sqlite3_stmt *row, void *set)
 {
-    const int64_t count = reading_number(reading, "select count(*) from scenario_set", 0);
-    sqlite3_stmt *s = reading_query(
-        reading, "select assignment from scenario_set order by position", error, error_bytes);
-    reading->sets = calloc((size_t)count + 1, sizeof *reading->sets);
-    if (!s || !reading->sets) {
-        sqlite3_finalize(s);
-        return false;
-    }
-    while ((int64_t)reading->run.run.set_count < count && sqlite3_step(s) == SQLITE_ROW) {
-        reading->sets[reading->run.run.set_count++] = column_text(s, 0);
-    }
-    sqlite3_finalize(s);
-    return true;
+    *(char **)set = column_text(row, 0);
 }
 
-static bool load_plugins(struct reading *reading, char *error, size_t error_bytes)
+static void read_plugin(sqlite3_stmt *row, void *plugin)
 {
-    const int64_t count = reading_number(reading, "select count(*) from plugin", 0);
-    sqlite3_stmt *s = reading_query(reading, "select file, digest from plugin", error, error_bytes);
-    reading->plugins = calloc((size_t)count + 1, sizeof *reading->plugins);
-    if (!s || !reading->plugins) {
-        sqlite3_finalize(s);
-        return false;
-    }
-    size_t *got = &reading->run.run.plugin_count;
-    while ((int64_t)*got < count && sqlite3_step(s) == SQLITE_ROW) {
-        reading->plugins[(*got)++] =
-            (struct recording_plugin){column_text(s, 0), column_hash(s, 1)};
-    }
-    sqlite3_finalize(s);
-    return true;
+    *(struct recording_plugin *)plugin =
+        (struct recording_plugin){column_text(row, 0), column_hash(row, 1)};
 }
 
-static bool load_inputs(struct reading *reading, char *error, size_t error_bytes)
+static void read_input(sqlite3_stmt *row, void *element)
 {
-    const int64_t count = reading_number(reading, "select count(*) from input", 0);
-    sqlite3_stmt *s =
-        reading_query(reading, "select file, digest, used from input", error, error_bytes);
-    reading->inputs = calloc((size_t)count + 1, sizeof *reading->inputs);
-    if (!s || !reading->inputs) {
-        sqlite3_finalize(s);
-        return false;
-    }
-    size_t *got = &reading->run.run.input_count;
-    while ((int64_t)*got < count && sqlite3_step(s) == SQLITE_ROW) {
-        struct scenario_input *input = &reading->inputs[(*got)++];
-        const char *digest = (const char *)sqlite3_column_text(s, 1);
-        input->name = column_text(s, 0);
-        snprintf(input->digest, sizeof input->digest, "%s", digest ? digest : "");
-        input->used = sqlite3_column_type(s, 2) == SQLITE_NULL ? NULL : column_text(s, 2);
-    }
-    sqlite3_finalize(s);
-    return true;
+    struct scenario_input *input = element;
+    input->name = column_text(row, 0);
+    snprintf(input->digest, sizeof input->digest, "%s", reading_text(row, 1, ""));
+    input->used = sqlite3_column_type(row, 2) == SQLITE_NULL ? NULL : column_text(row, 2);
 }
 
-static bool load_checkpoints(struct reading *reading, char *error, size_t error_bytes)
+static void read_checkpoint(sqlite3_stmt *row, void *hash)
 {
-    const int64_t count = reading_number(reading, "select count(*) from checkpoint", 0);
-    sqlite3_stmt *s =
-        reading_query(reading, "select hash from checkpoint order by event", error, error_bytes);
-    reading->checkpoints = calloc((size_t)count + 1, sizeof *reading->checkpoints);
-    if (!s || !reading->checkpoints) {
-        sqlite3_finalize(s);
-        return false;
+    *(uint64_t *)hash = column_hash(row, 0);
+}
+
+/* The tables that become arrays of the run. */
+static bool load_lists(struct reading *reading, char *error, size_t error_bytes)
+{
+    struct recording_run *run = &reading->run.run;
+    const struct {
+        const char *count_sql, *sql;
+        void (*read)(sqlite3_stmt *row, void *element);
+        void *array_pointer;
+        size_t element_bytes, *count;
+    } lists[] = {
+        {"select count(*) from scenario_set",
+         "select assignment from scenario_set order by position", read_set, &reading->sets,
+         sizeof *reading->sets, &run->set_count},
+        {"select count(*) from plugin", "select file, digest from plugin", read_plugin,
+         &reading->plugins, sizeof *reading->plugins, &run->plugin_count},
+        {"select count(*) from input", "select file, digest, used from input", read_input,
+         &reading->inputs, sizeof *reading->inputs, &run->input_count},
+        {"select count(*) from checkpoint", "select hash from checkpoint order by event",
+         read_checkpoint, &reading->checkpoints, sizeof *reading->checkpoints,
+         &reading->run.checkpoint_count},
+    };
+    bool good = true;
+    for (size_t i = 0; good && i < sizeof lists / sizeof *lists; i++) {
+        const size_t limit = (size_t)reading_number(reading, lists[i].count_sql, 0);
+        sqlite3_stmt *rows = reading_query(reading, lists[i].sql, error, error_bytes);
+        char *array = calloc(limit + 1, lists[i].element_bytes);
+        memcpy(lists[i].array_pointer, &array, sizeof array);
+        good = rows && array;
+        while (good && *lists[i].count < limit && sqlite3_step(rows) == SQLITE_ROW) {
+            lists[i].read(rows, array + (*lists[i].count)++ * lists[i].element_bytes);
+        }
+        sqlite3_finalize(rows);
     }
-    struct reading_run *run = &reading->run;
-    while ((int64_t)run->checkpoint_count < count && sqlite3_step(s) == SQLITE_ROW) {
-        reading->checkpoints[run->checkpoint_count++] = column_hash(s, 0);
-    }
-    sqlite3_finalize(s);
-    run->checkpoints = reading->checkpoints;
-    return true;
+    return good;
 }
 
 static bool load_outcome(struct reading *reading, char *error, size_t error_bytes)
@@ -383,8 +355,7 @@ static bool load_outcome(struct reading *reading, char *error, size_t error_byte
     if (found) {
         struct reading_run *run = &reading->run;
         run->seed = (uint64_t)sqlite3_column_int64(s, 0);
-        const char *state = (const char *)sqlite3_column_text(s, 1);
-        run->finished = state && strcmp(state, "finished") == 0;
+        run->finished = strcmp(reading_text(s, 1, ""), "finished") == 0;
         run->hash = column_hash(s, 2);
         run->events = (uint64_t)sqlite3_column_int64(s, 3);
         run->simulated_ns = (uint64_t)sqlite3_column_int64(s, 4);
@@ -412,9 +383,7 @@ const struct reading_run *reading_origin(struct reading *reading, char *error, s
     if (!reading->loaded) {
         if (!load_identity(reading, error, error_bytes) ||
             (!reading->sweep && !load_outcome(reading, error, error_bytes)) ||
-            !load_sets(reading, error, error_bytes) || !load_plugins(reading, error, error_bytes) ||
-            !load_inputs(reading, error, error_bytes) ||
-            !load_checkpoints(reading, error, error_bytes)) {
+            !load_lists(reading, error, error_bytes)) {
             return NULL;
         }
         if (reading->damaged) {
@@ -422,6 +391,7 @@ const struct reading_run *reading_origin(struct reading *reading, char *error, s
             return NULL;
         }
         reading->loaded = true;
+        reading->run.checkpoints = reading->checkpoints;
         struct recording_run *run = &reading->run.run;
         run->scenario_file = reading->scenario_file;
         run->scenario_text = reading->scenario_text;
@@ -435,9 +405,28 @@ const struct reading_run *reading_origin(struct reading *reading, char *error, s
     return &reading->run;
 }
 
-uint32_t reading_node(sqlite3_stmt *s, int column)
+const char *reading_text(sqlite3_stmt *row, int column, const char *otherwise)
+{
+    const char *text = (const char *)sqlite3_column_text(row, column);
+    return text ? text : otherwise;
+}
+
+static uint32_t column_node(sqlite3_stmt *s, int column)
 {
     return sqlite3_column_type(s, column) == SQLITE_NULL
                ? SIM_NOBODY
                : (uint32_t)sqlite3_column_int64(s, column);
+}
+
+struct sim_record reading_record(sqlite3_stmt *s)
+{
+    return (struct sim_record){.sequence = (uint64_t)sqlite3_column_int64(s, 0),
+                               .time_ns = (uint64_t)sqlite3_column_int64(s, 1),
+                               .kind = (uint16_t)sqlite3_column_int(s, 2),
+                               .node = column_node(s, 3),
+                               .peer = column_node(s, 4),
+                               .detail = (uint16_t)sqlite3_column_int(s, 5),
+                               .size_bytes = (uint32_t)sqlite3_column_int64(s, 6),
+                               .a = (uint64_t)sqlite3_column_int64(s, 7),
+                               .b = (uint64_t)sqlite3_column_int64(s, 8)};
 }

@@ -57,6 +57,13 @@ bool reading_met_damage(const struct reading *reading);
 /* The connection, in the present format, for a caller that attaches another file to it. */
 sqlite3 *reading_database(struct reading *reading);
 
-uint32_t reading_node(struct sqlite3_stmt *row, int column); /* SIM_NOBODY for NULL. */
+/* The text of a column, borrowed from the row; `otherwise` if it is NULL. */
+const char *reading_text(sqlite3_stmt *row, int column, const char *otherwise);
+
+/* The record in a row that begins with the columns of READING_EVENTS. */
+#define READING_EVENTS                                                                             \
+    "select sequence, time_ns, kind, node, peer, detail, size_bytes, a, b from event order by "    \
+    "sequence"
+struct sim_record reading_record(sqlite3_stmt *row);
 
 #endif

@@ -154,12 +154,6 @@ static size_t width_of(const char *text)
     return width;
 }
 
-static const char *cell_text(sqlite3_stmt *rows, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(rows, column);
-    return text ? text : "-";
-}
-
 static bool looks_like_number(const char *text)
 {
     return text[strspn(text, "+-.0123456789")] == '\0';
@@ -225,7 +219,7 @@ static bool measure(struct table *table, int *got)
     while (table->row_count < MEASURED_ROWS && (*got = sqlite3_step(table->rows)) == SQLITE_ROW) {
         table->marks[table->row_count] = row_mark(table);
         for (size_t c = 0; c < columns; c++) {
-            char *text = strdup(cell_text(table->rows, (int)c));
+            char *text = strdup(reading_text(table->rows, (int)c, "-"));
             if (!text) {
                 return false;
             }
@@ -262,7 +256,7 @@ static bool put_table(struct table *table, int got)
         const enum mark mark = row_mark(table);
         begin_row(table, mark);
         for (int c = 0; c < table->column_count; c++) {
-            put_cell(table, c, cell_text(table->rows, c));
+            put_cell(table, c, reading_text(table->rows, c, "-"));
         }
         end_row(table, mark);
     }

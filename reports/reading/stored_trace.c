@@ -15,11 +15,6 @@ static const char rows_sql[] =
     "order by 1, place";
 enum { KIND_AT = 2, TEXT_AT = 9, NODE_NAME_AT = 10 };
 
-static uint64_t number_at(sqlite3_stmt *row, int column)
-{
-    return (uint64_t)sqlite3_column_int64(row, column);
-}
-
 static bool renumber_violation(struct sim_plan *plan, struct sim_record *record, const char *name)
 {
     /* Release 0.1.0 judged all groups together, and recorded group 0. */
@@ -66,15 +61,7 @@ bool stored_trace_play(struct reading *reading, struct sim_plan *plan, const str
     uint64_t played = 0;
     int step;
     while ((step = sqlite3_step(row)) == SQLITE_ROW) {
-        struct sim_record record = {.sequence = number_at(row, 0),
-                                    .time_ns = number_at(row, 1),
-                                    .kind = (uint16_t)number_at(row, KIND_AT),
-                                    .node = (uint32_t)number_at(row, 3),
-                                    .peer = (uint32_t)number_at(row, 4),
-                                    .detail = (uint16_t)number_at(row, 5),
-                                    .size_bytes = (uint32_t)number_at(row, 6),
-                                    .a = number_at(row, 7),
-                                    .b = number_at(row, 8)};
+        struct sim_record record = reading_record(row);
         if (sqlite3_column_type(row, KIND_AT) == SQLITE_NULL) {
             const char *line = (const char *)sqlite3_column_text(row, TEXT_AT);
             if (sink->log && line && record.node < plan->node_count &&

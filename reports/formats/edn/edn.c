@@ -36,6 +36,14 @@ static enum edn_token fail_at(struct edn *edn, const char *at, const char *reaso
     return EDN_ERROR;
 }
 
+/* Make the text from `begin` to `end` the current token, and continue after it. */
+static void take(struct edn *edn, const char *begin, const char *end)
+{
+    edn->text = begin;
+    edn->length = (size_t)(end - begin);
+    edn->at = end;
+}
+
 void edn_begin(struct edn *edn, const char *bytes, size_t size_bytes)
 {
     memset(edn, 0, sizeof(*edn));
@@ -103,9 +111,7 @@ static enum edn_token read_char(struct edn *edn)
     if (at == edn->end || edn_kind_of(*at) == EDN_SPACE || edn_kind_of(*at) == EDN_CONTROL) {
         return fail_at(edn, edn->at, "a backslash without a character");
     }
-    edn->text = at;
-    edn->at = token_end(at + 1, edn->end);
-    edn->length = (size_t)(edn->at - at);
+    take(edn, at, token_end(at + 1, edn->end));
     return EDN_CHAR;
 }
 
@@ -140,18 +146,10 @@ static enum edn_token read_number(struct edn *edn)
         }
         magnitude = magnitude * 10 + digit;
     }
-    const char *digits_end = at;
-    at = token_end(at, edn->end);
-    edn->text = start;
-    edn->length = (size_t)(at - start);
-    if (at != digits_end) {
-        if (!number_like(digits_end, at)) {
-            return fail_at(edn, start, "this is not a number");
-        }
-        edn->at = at;
-        return EDN_NUMBER;
+    take(edn, start, token_end(at, edn->end));
+    if (edn->at != at) {
+        return number_like(at, edn->at) ? EDN_NUMBER : fail_at(edn, start, "this is not a number");
     }
-    edn->at = at;
     if (!fits || magnitude > (uint64_t)INT64_MAX + negative) {
         return EDN_NUMBER;
     }
@@ -166,9 +164,7 @@ static bool text_is(const struct edn *edn, const char *word)
 
 static enum edn_token read_symbol(struct edn *edn)
 {
-    edn->text = edn->at;
-    edn->at = token_end(edn->at, edn->end);
-    edn->length = (size_t)(edn->at - edn->text);
+    take(edn, edn->at, token_end(edn->at, edn->end));
     if (text_is(edn, "nil")) {
         return EDN_NIL;
     }
@@ -181,13 +177,8 @@ static enum edn_token read_symbol(struct edn *edn)
 static enum edn_token read_keyword(struct edn *edn)
 {
     const char *colon = edn->at;
-    edn->text = colon + 1;
-    edn->at = token_end(edn->text, edn->end);
-    edn->length = (size_t)(edn->at - edn->text);
-    if (edn->length == 0) {
-        return fail_at(edn, colon, "a colon without a name");
-    }
-    return EDN_KEYWORD;
+    take(edn, colon + 1, token_end(colon + 1, edn->end));
+    return edn->length > 0 ? EDN_KEYWORD : fail_at(edn, colon, "a colon without a name");
 }
 
 static enum edn_token read_open(struct edn *edn, enum edn_token token, size_t length)
@@ -198,9 +189,7 @@ static enum edn_token read_open(struct edn *edn, enum edn_token token, size_t le
     edn->open[edn->depth] = (uint8_t)token;
     edn->odd &= ~(UINT64_C(1) << edn->depth);
     edn->depth++;
-    edn->text = edn->at;
-    edn->length = length;
-    edn->at += length;
+    take(edn, edn->at, edn->at + length);
     return token;
 }
 
@@ -217,8 +206,7 @@ static enum edn_token read_close(struct edn *edn)
         return fail_at(edn, edn->at, "this bracket does not match the last opening one");
     }
     edn->depth = inner;
-    edn->text = edn->at++;
-    edn->length = 1;
+    take(edn, edn->at, edn->at + 1);
     return EDN_CLOSE;
 }
 
@@ -233,9 +221,7 @@ static int read_dispatch(struct edn *edn)
         return (int)read_open(edn, EDN_SET, 2);
     }
     if (next == '_') {
-        edn->text = hash;
-        edn->length = 2;
-        edn->at += 2;
+        take(edn, hash, hash + 2);
         return DISCARD;
     }
     if (next == '"') { /* A regular expression, as Clojure prints one. */
@@ -243,18 +229,11 @@ static int read_dispatch(struct edn *edn)
         return (int)read_string(edn);
     }
     if (next == '#') { /* ##Inf, ##NaN */
-        edn->text = hash;
-        edn->at = token_end(hash + 2, edn->end);
-        edn->length = (size_t)(edn->at - hash);
+        take(edn, hash, token_end(hash + 2, edn->end));
         return EDN_NUMBER;
     }
-    edn->text = hash;
-    edn->at = token_end(hash + 1, edn->end);
-    edn->length = (size_t)(edn->at - hash);
-    if (edn->length == 1) {
-        return (int)fail_at(edn, hash, "# without a tag");
-    }
-    return TAG;
+    take(edn, hash, token_end(hash + 1, edn->end));
+    return edn->length > 1 ? TAG : (int)fail_at(edn, hash, "# without a tag");
 }
 
 /* One token, or DISCARD or TAG. */

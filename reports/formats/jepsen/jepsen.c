@@ -6,24 +6,15 @@
  * transactions and logs. */
 static enum jepsen_kind kind_of_value(struct edn edn)
 {
-    static const struct {
-        const char *name;
-        enum jepsen_kind kind;
-    } micros[] = {{"r", JEPSEN_TXN},
-                  {"w", JEPSEN_TXN},
-                  {"append", JEPSEN_TXN},
-                  {"send", JEPSEN_LOG},
-                  {"poll", JEPSEN_LOG}};
     if (!jepsen_is_sequence(&edn) || (edn_next(&edn) != EDN_VECTOR && edn.token != EDN_LIST)) {
         return JEPSEN_EMPTY;
     }
     (void)edn_next(&edn);
-    for (size_t i = 0; i < sizeof micros / sizeof micros[0]; i++) {
-        if (edn_keyword_is(&edn, micros[i].name)) {
-            return micros[i].kind;
-        }
+    if (edn_keyword_is(&edn, "r") || edn_keyword_is(&edn, "w") || edn_keyword_is(&edn, "append")) {
+        return JEPSEN_TXN;
     }
-    return JEPSEN_OBJECT;
+    return edn_keyword_is(&edn, "send") || edn_keyword_is(&edn, "poll") ? JEPSEN_LOG
+                                                                        : JEPSEN_OBJECT;
 }
 
 /* The kind of history that a single operation shows. A read without a value fits all. */

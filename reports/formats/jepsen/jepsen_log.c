@@ -162,11 +162,8 @@ static bool read_rebalances(struct jepsen_reader *r, struct edn *edn)
 
 static enum sim_log_kind kind_of(const struct edn *f)
 {
-    static const char *const data[] = {"txn", "send", "poll"};
-    for (size_t i = 0; i < sizeof data / sizeof data[0]; i++) {
-        if (edn_keyword_is(f, data[i])) {
-            return SIM_LOG_DATA;
-        }
+    if (edn_keyword_is(f, "txn") || edn_keyword_is(f, "send") || edn_keyword_is(f, "poll")) {
+        return SIM_LOG_DATA;
     }
     return edn_keyword_is(f, "assign")      ? SIM_LOG_ASSIGN
            : edn_keyword_is(f, "subscribe") ? SIM_LOG_SUBSCRIBE
