@@ -2,6 +2,7 @@
 cli_sources = files(
   'check/check.c',
   'check/check_bank.c',
+  'check/check_evidence.c',
   'check/check_log.c',
   'check/check_objects.c',
   'check/check_paths.c',

@@ -232,6 +232,8 @@ if not get_option('core_only')
     timeout: 120, env: tests_env)
   test('evidence', find_program('python3'), args: files('evidence_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
+  test('history_evidence', find_program('python3'), args: files('consistency/history_check.py'),
+    protocol: 'tap', suite: 'short', timeout: 120, env: tests_env)
   test('released', find_program('python3'), args: [files('released_check.py'), meson.project_build_root()],
     protocol: 'tap', suite: ['long', 'plain'], timeout: 900, priority: 2, env: tests_env)
   servers = [files('servers/servers_check.py'), fallacy_exe]

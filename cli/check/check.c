@@ -293,16 +293,6 @@ static enum sim_status refuse_nothing(struct check_answer *answer)
     return SIM_EINVAL;
 }
 
-void check_weigh(struct check_evidence evidence, struct check_answer *answer)
-{
-    if (!evidence.observed || (evidence.tried && !evidence.changed)) {
-        gaps_add(&answer->gaps, GAP_NOTHING_TESTED, "no %s succeeded",
-                 evidence.observed  ? "write"
-                 : evidence.changed ? "read"
-                                    : "operation");
-    }
-}
-
 /* Pick the judge for the file, or report why none applies. */
 static enum sim_status judge(const struct check_file *file, struct check_answer *answer)
 {

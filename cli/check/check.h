@@ -6,6 +6,7 @@
 #include "reports/formats/histories.h"
 #include "scenarios/src/run/gaps.h"
 #include "sim/consistency/base/result.h"
+#include "sim/plan/checks.h"
 
 struct check_file {
     const char *path;
@@ -34,15 +35,25 @@ struct check_answer {
     struct gaps gaps;                     /* With any, the history does not hold. */
 };
 
-/* What the operations of a history have achieved. */
-struct check_evidence {
-    bool observed; /* One succeeded whose result depends on others. */
-    bool tried;    /* One was to change something, */
-    bool changed;  /* and one did, or a read saw a value. */
+/* What an operation, or a part of a transaction, is known to have done with a key. */
+struct check_access {
+    uint32_t process, key;
+    uint32_t invoked, returned; /* Positions in the history. */
+    bool writes;                /* It was acknowledged. */
+    bool reads;                 /* It has a result that depends on the key. */
+    bool saw;                   /* That result shows the write of another operation. */
 };
-void check_weigh(struct check_evidence evidence, struct check_answer *answer);
+
+struct check_accesses {
+    struct check_access *list; /* Heap; NULL if there was no memory. */
+    size_t count, key_count;
+};
+
+/* Add a gap if the accesses have not tested the model `check` (enum sim_check; SIM_CHECK_COUNT for
+ * any that is no session guarantee). Frees their list. False without memory. */
+bool check_weigh(struct check_accesses all, uint32_t check, struct check_answer *answer);
 struct sim_txn_history;
-void check_weigh_txns(const struct sim_txn_history *history, struct check_answer *answer);
+struct check_accesses check_txn_accesses(const struct sim_txn_history *history);
 
 /* Judge the file. *status is SIM_OK with a complete answer, or SIM_EINVAL or SIM_ENOMEM with a
  * problem. False: this judge does not handle the file, its type or the model. */

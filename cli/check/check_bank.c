@@ -136,28 +136,34 @@ static void judge(const struct jepsen_txns *txns, const struct jepsen_bank *bank
     sim_bank_check(&txns->history, model, budget, result);
 }
 
-/* Two reads with other balances show a transfer, even one that was never acknowledged. */
-static void weigh(const struct sim_txn_history *h, struct check_answer *answer)
+/* A history does not state the initial balances, so a read is judged only against another. A
+ * balance that has changed shows a transfer, even one that was never acknowledged. */
+static bool weigh(const struct jepsen_txns *txns, const struct jepsen_bank *bank,
+                  struct check_answer *answer)
 {
-    struct check_evidence evidence = {0};
-    const struct sim_txn *read = NULL;
-    for (size_t n = 0; n < h->txn_count; n++) {
-        const struct sim_txn *t = &h->txns[n];
-        const bool ok = t->outcome == SIM_TXN_OK;
-        if (t->count > 0 && h->operations[t->first].action == SIM_TXN_WRITE) {
-            evidence.tried = true;
-            evidence.changed |= ok;
-        } else if (t->count > 0 && ok) {
-            for (uint32_t i = 0; read && i < t->count && i < read->count; i++) {
-                const struct sim_txn_operation *a = &h->operations[t->first + i];
-                const struct sim_txn_operation *b = &h->operations[read->first + i];
-                evidence.changed |= a->key == b->key && a->element != b->element;
-            }
-            read = t;
+    const struct sim_txn_history *h = &txns->history;
+    const struct check_accesses all = check_txn_accesses(h);
+    uint32_t *balances = calloc((size_t)h->key_count + 1, sizeof *balances); /* Elements, from 1. */
+    for (size_t i = 0; all.list && balances && i < all.count; i++) {
+        const struct sim_txn_operation *o = &h->operations[i];
+        if (all.list[i].reads) {
+            all.list[i].saw = balances[o->key] && balances[o->key] != o->element + 1;
+            balances[o->key] = o->element + 1;
         }
     }
-    evidence.observed = read != NULL;
-    check_weigh(evidence, answer);
+    const bool good = check_weigh(all, SIM_CHECK_COUNT, answer) && balances;
+    free(balances);
+    const bool holds = answer->result.verdict == SIM_HOLDS;
+    if (holds && bank->reads == 1 && answer->gaps.count == 0) {
+        gaps_add(&answer->gaps, GAP_NOTHING_TESTED,
+                 "only one read succeeded, so there is no total to compare it with");
+    }
+    if (holds && txns->strange_line > 0) {
+        gaps_add(&answer->gaps, GAP_NOT_UNDERSTOOD,
+                 "reads that returned nil instead of balances, the first in line %u",
+                 txns->strange_line);
+    }
+    return good;
 }
 
 bool check_bank(const struct check_file *file, struct check_answer *answer, enum sim_status *status)
@@ -178,8 +184,7 @@ bool check_bank(const struct check_file *file, struct check_answer *answer, enum
                                file->budget.memory_bytes, &answer->problem);
     if (*status == SIM_OK) {
         judge(&txns, &bank, model, &file->budget, &answer->result);
-        weigh(&txns.history, answer);
-        *status = show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        *status = weigh(&txns, &bank, answer) && show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
     }
     jepsen_txns_release(&txns);
     return true;

@@ -57,8 +57,9 @@ bool check_log(const struct check_file *file, struct check_answer *answer, enum 
                      "operations with an unknown :f were left out, the first in line %u",
                      txns.strange_line);
         }
-        check_weigh_txns(&txns.history, answer);
-        *status = show_witness(&txns, &log, answer) ? SIM_OK : SIM_ENOMEM;
+        const bool weighed =
+            check_weigh(check_txn_accesses(&txns.history), SIM_CHECK_COUNT, answer);
+        *status = weighed && show_witness(&txns, &log, answer) ? SIM_OK : SIM_ENOMEM;
     }
     sim_log_release(&log);
     jepsen_txns_release(&txns);

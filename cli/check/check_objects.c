@@ -6,6 +6,7 @@
 #include "cli/check/check.h"
 #include "reports/formats/jepsen/jepsen_object.h"
 #include "reports/formats/jepsen/jepsen_txn.h"
+#include "sim/consistency/base/operations.h"
 #include "sim/consistency/linearizable/staleness.h"
 #include "sim/consistency/models.h"
 #include "sim/consistency/versions_behind.h"
@@ -104,6 +105,9 @@ static bool tell_initial(const struct check_file *file, const struct sim_model *
 
 static bool saw_value(const struct sim_history *h, const struct sim_history_operation *o)
 {
+    if (o->action == SIM_ACTION_CAS) {
+        return o->expected > SIM_VALUE_EMPTY;
+    }
     if (o->result == SIM_VALUE_UNKNOWN) {
         return false;
     }
@@ -116,22 +120,31 @@ static bool saw_value(const struct sim_history *h, const struct sim_history_oper
     return o->result > SIM_VALUE_EMPTY && !(h->object == SIM_OBJECT_COUNTER && value->bits == 0);
 }
 
-static void weigh(const struct sim_history *h, struct check_answer *answer)
+static struct check_accesses accesses_of(const struct sim_history *h)
 {
-    struct check_evidence evidence = {0};
-    for (size_t i = 0; i < h->count; i++) {
+    struct check_access *list = calloc(h->count + 1, sizeof *list);
+    for (size_t i = 0; list && i < h->count; i++) {
         const struct sim_history_operation *o = &h->operations[i];
-        const bool ok = o->outcome == SIM_OUTCOME_OK;
-        const bool reads = o->action == SIM_ACTION_READ || o->action == SIM_ACTION_HAS ||
-                           o->action == SIM_ACTION_DEQUEUE || o->action == SIM_ACTION_POP;
-        const bool writes = !reads && o->action != SIM_ACTION_CAS_MISSED;
-        const bool blind = writes && o->action != SIM_ACTION_CAS &&
-                           o->action != SIM_ACTION_ACQUIRE && o->action != SIM_ACTION_RELEASE;
-        evidence.observed |= ok && !blind && !(reads && o->result == SIM_VALUE_UNKNOWN);
-        evidence.tried |= writes;
-        evidence.changed |= ok && (writes || (reads && saw_value(h, o)));
+        list[i] = (struct check_access){o->process, o->key, o->invoked, o->returned};
+        list[i].writes = o->outcome == SIM_OUTCOME_OK && !sim_only_looks(o);
+        list[i].reads = sim_depends_on_state(o) && !sim_saw_nothing(o);
+        list[i].saw = list[i].reads && saw_value(h, o);
     }
-    check_weigh(evidence, answer);
+    return (struct check_accesses){list, h->count, h->value_count};
+}
+
+/* The result of a read of an object that was never written. */
+static uint32_t initial_result(struct sim_history *h)
+{
+    switch (h->object) {
+    case SIM_OBJECT_LIST:
+    case SIM_OBJECT_SET:
+        return sim_history_list(h, (uint32_t[1]){0}, 0);
+    case SIM_OBJECT_COUNTER:
+        return sim_history_integer(h, 0);
+    default:
+        return h->object == SIM_OBJECT_KV ? SIM_VALUE_EMPTY : SIM_VALUE_NIL;
+    }
 }
 
 /* As in Knossos, a read of nil matches any value. It may also mean that the value is lost, so a
@@ -139,12 +152,13 @@ static void weigh(const struct sim_history *h, struct check_answer *answer)
 static void doubt_nil_reads(const struct check_file *file, const struct sim_model *model,
                             struct sim_history *h, struct check_answer *answer)
 {
+    const uint32_t initial = initial_result(h);
     bool any = false;
-    for (size_t i = 0; h->object == SIM_OBJECT_REGISTER && i < h->count; i++) {
+    for (size_t i = 0; i < h->count; i++) {
         struct sim_history_operation *o = &h->operations[i];
         if (o->action == SIM_ACTION_READ && o->outcome == SIM_OUTCOME_OK &&
             o->result == SIM_VALUE_UNKNOWN) {
-            o->result = SIM_VALUE_NIL;
+            o->result = initial;
             any = true;
         }
     }
@@ -187,14 +201,14 @@ static enum sim_status judge(const struct check_file *file, const struct sim_mod
         if (answer->result.verdict == SIM_HOLDS) {
             doubt_nil_reads(file, model, &history, answer);
         }
-        weigh(&history, answer);
+        const bool weighed = check_weigh(accesses_of(&history), model->number, answer);
         if (answer->result.verdict == SIM_VIOLATED &&
             !tell_initial(file, model, &history, &answer->result) &&
             model->number == SIM_CHECK_LINEARIZABLE) {
             sim_tell_staleness(&history, &file->budget, &answer->result);
             sim_tell_versions_behind(&history, &answer->result);
         }
-        status = show_witness(&history, answer) ? SIM_OK : SIM_ENOMEM;
+        status = weighed && show_witness(&history, answer) ? SIM_OK : SIM_ENOMEM;
     }
     if (status == SIM_ENOMEM && !answer->problem.reason[0]) {
         (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,

@@ -20,22 +20,28 @@ static bool show_witness(const struct jepsen_txns *txns, struct check_answer *an
     return answer->lines != NULL;
 }
 
-void check_weigh_txns(const struct sim_txn_history *h, struct check_answer *answer)
+static bool saw_other(const struct sim_txn_history *h, const struct sim_txn_operation *o)
 {
-    struct check_evidence evidence = {0};
-    for (size_t n = 0; n < h->txn_count; n++) {
-        const struct sim_txn *t = &h->txns[n];
-        for (uint32_t i = 0; i < t->count; i++) {
-            const struct sim_txn_operation *o = &h->operations[t->first + i];
-            const bool reads = t->outcome == SIM_TXN_OK && o->action == SIM_TXN_READ;
-            const bool is_list = h->keys[o->key].object == SIM_TXN_LIST;
-            evidence.observed |= reads;
-            evidence.tried |= o->action == SIM_TXN_WRITE;
-            evidence.changed |= reads ? (is_list ? o->length > 0 : o->element != SIM_TXN_NONE)
-                                      : t->outcome == SIM_TXN_OK && o->action == SIM_TXN_WRITE;
-        }
+    const uint32_t element = h->keys[o->key].object != SIM_TXN_LIST ? o->element
+                             : o->length > 0                        ? sim_txn_item(h, o, 0)
+                                                                    : SIM_TXN_NONE;
+    const uint32_t writer = element == SIM_TXN_NONE ? SIM_TXN_NONE : h->elements[element].writer;
+    return writer != SIM_TXN_NONE && h->operations[writer].txn != o->txn;
+}
+
+struct check_accesses check_txn_accesses(const struct sim_txn_history *h)
+{
+    struct check_access *list = calloc((size_t)h->operation_count + 1, sizeof *list);
+    for (uint32_t i = 0; list && i < h->operation_count; i++) {
+        const struct sim_txn_operation *o = &h->operations[i];
+        const struct sim_txn *t = &h->txns[o->txn];
+        list[i] =
+            (struct check_access){.key = o->key, .invoked = t->invoked, .returned = t->returned};
+        list[i].writes = t->outcome == SIM_TXN_OK && o->action == SIM_TXN_WRITE;
+        list[i].reads = t->outcome == SIM_TXN_OK && o->action == SIM_TXN_READ;
+        list[i].saw = list[i].reads && saw_other(h, o);
     }
-    check_weigh(evidence, answer);
+    return (struct check_accesses){list, h->operation_count, h->key_count};
 }
 
 bool check_txn(const struct check_file *file, struct check_answer *answer, enum sim_status *status)
@@ -57,8 +63,9 @@ bool check_txn(const struct check_file *file, struct check_answer *answer, enum 
         struct sim_txn_witness witness;
         sim_txn_check(&txns.history, model, &file->budget, &answer->result, &witness);
         sim_txn_witness_release(&witness);
-        check_weigh_txns(&txns.history, answer);
-        *status = show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        const bool weighed =
+            check_weigh(check_txn_accesses(&txns.history), SIM_CHECK_COUNT, answer);
+        *status = weighed && show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
     }
     jepsen_txns_release(&txns);
     return true;

@@ -1,8 +1,9 @@
-#include "sim/consistency/rows.h"
+#include "sim/consistency/base/operations.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/consistency/base/operations.h"
 #include "sim/consistency/linearizable/staleness.h"
 #include "sim/consistency/rows_internal.h"
 #include "sim/consistency/versions_behind.h"
@@ -201,22 +202,6 @@ static void take_over(const struct sim_history *history, const struct sim_rows *
     from->witness = NULL;
 }
 
-/* Does success of the action say something about the state of the object? */
-static bool depends_on_state(uint32_t action)
-{
-    switch ((enum sim_action)action) {
-    case SIM_ACTION_READ:
-    case SIM_ACTION_CAS:
-    case SIM_ACTION_CAS_MISSED:
-    case SIM_ACTION_DEQUEUE:
-    case SIM_ACTION_ACQUIRE:
-    case SIM_ACTION_RELEASE:
-        return true;
-    default:
-        return false;
-    }
-}
-
 /* The objects that the rows are about: a bit for each enum sim_object. */
 static uint32_t objects_of(const struct sim_rows *rows)
 {
@@ -246,7 +231,7 @@ static void check_object(const struct sim_model *model, enum sim_object object,
     if (status == SIM_OK) {
         for (size_t i = 0; i < history.count; i++) {
             const struct sim_history_operation *o = &history.operations[i];
-            result->exercised += o->outcome == SIM_OUTCOME_OK && depends_on_state(o->action);
+            result->exercised += sim_depends_on_state(o);
         }
         model->check(&history, budget, &found);
         if (found.verdict == SIM_VIOLATED && model->number == SIM_CHECK_LINEARIZABLE) {

@@ -551,7 +551,7 @@ Test(cli, tells_which_models_a_stale_read_breaks)
                 "it would hold if reads were allowed to be 193.000 ms stale",
                 "a read is at least 1 version behind");
     EXPECT_EXIT(0, "check $D/stale.edn --model causal-memory");
-    EXPECT_EXIT(0, "check $D/stale.edn --model monotonic-reads",
+    EXPECT_EXIT(1, "check $D/stale.edn --model monotonic-reads", "no process read a key again",
                 "registers do not show the order of versions");
     EXPECT_EXIT(2, "check $D/stale.edn --model monotonic-writes",
                 "the model monotonic_writes does not apply to a register");

@@ -110,8 +110,11 @@ static bool take(struct jepsen_reader *r, uint32_t txn, struct jepsen_event *eve
     if (!edn_keyword_is(&event->f, "read")) {
         return outcome == SIM_TXN_FAILED || take_transfer(r, txn, &event->value);
     }
-    return outcome != SIM_TXN_OK || event->value.token == EDN_NIL ||
-           take_read(r, txn, &event->value);
+    const bool nil = event->value.token == EDN_NIL;
+    if (outcome == SIM_TXN_OK && nil && r->txns->strange_line == 0) {
+        r->txns->strange_line = event->line;
+    }
+    return outcome != SIM_TXN_OK || nil || take_read(r, txn, &event->value);
 }
 
 static bool accept(struct jepsen_reader *r, const struct jepsen_event *event)

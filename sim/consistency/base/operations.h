@@ -13,6 +13,15 @@ static inline bool sim_only_looks(const struct sim_history_operation *o)
             o->outcome == SIM_OUTCOME_OK && o->result == SIM_VALUE_NIL);
 }
 
+/* Has it succeeded in a way that says something about the state of the object? */
+static inline bool sim_depends_on_state(const struct sim_history_operation *o)
+{
+    const uint32_t blind = 1U << SIM_ACTION_WRITE | 1U << SIM_ACTION_APPEND | 1U << SIM_ACTION_ADD |
+                           1U << SIM_ACTION_REMOVE | 1U << SIM_ACTION_ENQUEUE |
+                           1U << SIM_ACTION_PUSH;
+    return o->outcome == SIM_OUTCOME_OK && !(blind >> o->action & 1);
+}
+
 /* Is the result of this read-only operation unknown? */
 static inline bool sim_saw_nothing(const struct sim_history_operation *o)
 {
