@@ -11,17 +11,14 @@ enum { REGISTER_KEY, REGISTER_ORIGIN, REGISTER_NUMBER, REGISTER_WORDS };
 enum { UPDATES, UPDATES_LOST, FIGURE_COUNT };
 
 static const struct sim_setting settings[CAUSAL_SETTING_COUNT] = {
-    STORE_FLAG("dependencies", true,
-               "A replica applies a write only after every write that its origin had applied. "
-               "Otherwise only writes from the same origin stay in order."),
-    STORE_FLAG(
+    NODE_FLAG("dependencies", true,
+              "A replica applies a write only after every write that its origin had applied. "
+              "Otherwise only writes from the same origin stay in order."),
+    NODE_FLAG(
         "session_guarantees", true,
         "A request waits until the replica has applied every write that its client has seen."),
-    {.name = "timestamps",
-     .type = SIM_SETTING_CHOICE,
-     .maximum = WALL,
-     .choices = (const char *const[]){"hybrid", "lamport", "wall", NULL},
-     .summary = "The client clock that timestamps a write; the largest timestamp wins."},
+    NODE_CHOICE("timestamps", HYBRID, STORE_NAMES("hybrid", "lamport", "wall"),
+                "The client clock that timestamps a write; the largest timestamp wins."),
     STORE_DURATION("gossip_interval", 200, "How often a replica asks a peer for missing writes."),
 };
 

@@ -13,28 +13,15 @@ enum { BUG_NO_MERGE, BUG_NAIVE_HYBRID, BUG_COUNT };
 #define FORK_ONE_IN 4 /* So many messages hand half of the sender's interval to the receiver. */
 
 static const struct sim_setting settings[CLOCKS_SETTING_COUNT] = {
-    {.name = "events",
-     .type = SIM_SETTING_COUNT,
-     .standard = {50, 50},
-     .minimum = 1,
-     .maximum = 500,
-     .summary = "A process stops after this many events."},
+    NODE_COUNT("events", 50, 1, 500, "A process stops after this many events."),
     STORE_RANGE("interval", 1, 20, "Time between a process's spontaneous events."),
-    {.name = "resolution",
-     .type = SIM_SETTING_DURATION,
-     .standard = {SIM_US, SIM_US},
-     .minimum = 1,
-     .maximum = SIM_S,
-     .summary = "One tick of the physical part of the hybrid clock."},
-    {.name = "partitions",
-     .type = SIM_SETTING_COUNT,
-     .standard = {1, 1},
-     .minimum = 1,
-     .maximum = STORE_NODES_MAX,
-     .summary = "Number of log partitions to which processes append their events; the first nodes "
-                "lead them."},
-    STORE_FLAG("await_offset", false,
-               "A process sends a message only after the partition has acknowledged its event."),
+    NODE_DURATION("resolution", SIM_US, 1, SIM_S,
+                  "One tick of the physical part of the hybrid clock."),
+    NODE_COUNT("partitions", 1, 1, STORE_NODES_MAX,
+               "Number of log partitions to which processes append their events; the first nodes "
+               "lead them."),
+    NODE_FLAG("await_offset", false,
+              "A process sends a message only after the partition has acknowledged its event."),
 };
 
 static const struct sim_planted_bug bugs[BUG_COUNT] = {

@@ -14,8 +14,8 @@ enum { COMMITS, COMMITS_MISORDERED, COMMIT_WAIT_MEAN, FIGURE_COUNT };
 
 static const struct sim_setting settings[SETTING_COUNT] = {
     STORE_RANGE("interval", 1, 50, "Pause between a server's transactions."),
-    STORE_FLAG("commit_wait", true,
-               "A transaction becomes visible only when its timestamp is certainly in the past."),
+    NODE_FLAG("commit_wait", true,
+              "A transaction becomes visible only when its timestamp is certainly in the past."),
 };
 
 static void schedule_next(struct sim_env *env)

@@ -15,12 +15,8 @@ struct billing {
 enum setting { PAYMENTS = KAFKA_PROCESSOR_SETTING_COUNT, KEYS, SETTINGS };
 static const struct sim_setting settings[] = {
     KAFKA_PROCESSOR_SETTINGS,
-    [PAYMENTS] = {.name = "payments",
-                  .type = SIM_SETTING_GROUP,
-                  .standard = {-1, -1},
-                  .protocol = &payments_protocol,
-                  .summary = "the group of the payment provider"},
-    [KEYS] = STORE_FLAG(
+    [PAYMENTS] = NODE_GROUP("payments", 0, &payments_protocol, "the group of the payment provider"),
+    [KEYS] = NODE_FLAG(
         "idempotency_keys", 1,
         "use the order as the idempotency key of a charge; otherwise each attempt has a new key"),
     [SETTINGS] = KAFKA_CONNECTION_SETTINGS,

@@ -28,10 +28,10 @@ static const struct sim_setting settings[SETTINGS] = {
                .standard = {-1, -1},
                .objects = 1U << SIM_OBJECT_REGISTER,
                .summary = "the group of the store that keeps the carts"},
-    [COOKIE] = STORE_FLAG("version_cookie", 1,
-                          "reject a cart that is older than the version in the customer's cookie"),
+    [COOKIE] = NODE_FLAG("version_cookie", 1,
+                         "reject a cart that is older than the version in the customer's cookie"),
     [COMPARE] =
-        STORE_FLAG("compare_and_set", 1, "a cart is written back only if it has not changed"),
+        NODE_FLAG("compare_and_set", 1, "a cart is written back only if it has not changed"),
 };
 
 enum operation { ADD_TO_CART = SIM_FUNCTION_OWN, VIEW_CART };

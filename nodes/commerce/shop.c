@@ -6,35 +6,35 @@
 static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS_WITH(KAFKA_OPTIONAL_SERVERS),
     KAFKA_PRODUCER_SETTINGS(SHOP_PRODUCER),
-    [SHOP_TOPIC] = KAFKA_NAME_SETTING(
+    [SHOP_TOPIC] = NODE_TEXT(
         "topic", "the Kafka topic that gets confirmed orders, for a billing service to charge"),
-    [SHOP_WAREHOUSES] = STORE_GROUP("warehouses", 0, "the group of the warehouses"),
-    [SHOP_PAYMENTS] = STORE_GROUP("payments", 0, "the group of the payment provider"),
+    [SHOP_WAREHOUSES] = NODE_GROUP("warehouses", 0, NULL, "the group of the warehouses"),
+    [SHOP_PAYMENTS] = NODE_GROUP("payments", 0, NULL, "the group of the payment provider"),
     [SHOP_PROTOCOL] =
-        STORE_CHOICE("protocol", SHOP_SAGA, STORE_NAMES("saga", "two_phase_commit"),
-                     "two-phase commit locks an item until the order is decided; a saga does not"),
-    [SHOP_SPLIT] = STORE_COUNT("warehouses_per_order", 1, 1, STORE_NODES_MAX,
-                               "number of warehouses from each of which an order takes its units"),
+        NODE_CHOICE("protocol", SHOP_SAGA, STORE_NAMES("saga", "two_phase_commit"),
+                    "two-phase commit locks an item until the order is decided; a saga does not"),
+    [SHOP_SPLIT] = NODE_COUNT("warehouses_per_order", 1, 1, STORE_NODES_MAX,
+                              "number of warehouses from each of which an order takes its units"),
     [SHOP_TIMEOUT] = STORE_DURATION("timeout", 200,
                                     "timeout of a request to a warehouse or the payment provider"),
     [SHOP_ATTEMPTS] =
-        STORE_COUNT("attempts", 3, 1, INT32_MAX,
-                    "attempts of a reservation or a charge before the order is cancelled"),
-    [SHOP_KEYS] = STORE_FLAG(
+        NODE_COUNT("attempts", 3, 1, INT32_MAX,
+                   "attempts of a reservation or a charge before the order is cancelled"),
+    [SHOP_KEYS] = NODE_FLAG(
         "idempotency_keys", 1,
         "all attempts of a charge use the same idempotency key; otherwise each has a new one"),
-    [SHOP_DEDUPLICATE] = STORE_FLAG(
+    [SHOP_DEDUPLICATE] = NODE_FLAG(
         "deduplicate_orders", 1, "recognise a customer's retry; otherwise it becomes a new order"),
-    [SHOP_LOG] = STORE_FLAG(
+    [SHOP_LOG] = NODE_FLAG(
         "log", 1, "log each step before taking it, so that the order is finished after a restart"),
-    [SHOP_COMPENSATION] = STORE_CHOICE(
+    [SHOP_COMPENSATION] = NODE_CHOICE(
         "compensation", PAYMENTS_UNDO_FENCED, STORE_NAMES("none", "blind", "checked", "fenced"),
         "how a saga compensates: blind undoes even a step that never happened; fenced also rejects "
         "a step that arrives late"),
     [SHOP_PUBLISH] =
-        STORE_CHOICE("publish", SHOP_OUTBOX, STORE_NAMES("outbox", "after_commit", "before_commit"),
-                     "how an order gets to Kafka: outbox saves the message with the order until "
-                     "Kafka has it; the other values are dual writes"),
+        NODE_CHOICE("publish", SHOP_OUTBOX, STORE_NAMES("outbox", "after_commit", "before_commit"),
+                    "how an order gets to Kafka: outbox saves the message with the order until "
+                    "Kafka has it; the other values are dual writes"),
     [SHOP_SETTINGS] = KAFKA_CONNECTION_SETTINGS,
     KAFKA_PRODUCER_MORE_SETTINGS,
 };

@@ -32,16 +32,16 @@ enum stock { ESCROW, COMPARE_AND_SET, READ_THEN_WRITE, COUNTER };
 enum in_doubt { WAIT, ASK_PEERS, ABORT };
 enum setting { UNITS, STOCK, POOL, IN_DOUBT, PATIENCE, SETTINGS };
 static const struct sim_setting settings[SETTINGS] = {
-    [UNITS] = STORE_COUNT("units", 1000000, 0, INT32_MAX,
-                          "units of each item, in all warehouses together"),
-    [STOCK] = STORE_CHOICE("stock", ESCROW,
-                           STORE_NAMES("escrow", "compare_and_set", "read_then_write", "counter"),
-                           "how warehouses share the stock: with escrow each owns an equal part; "
-                           "the other values take units from a common pool"),
-    [POOL] = STORE_GROUP("store", -1,
-                         "the group of the store that counts the units taken from the pool"),
-    [IN_DOUBT] = STORE_CHOICE("in_doubt", WAIT, STORE_NAMES("wait", "ask_peers", "abort"),
-                              "what a prepared warehouse does when the decision is overdue"),
+    [UNITS] = NODE_COUNT("units", 1000000, 0, INT32_MAX,
+                         "units of each item, in all warehouses together"),
+    [STOCK] = NODE_CHOICE("stock", ESCROW,
+                          STORE_NAMES("escrow", "compare_and_set", "read_then_write", "counter"),
+                          "how warehouses share the stock: with escrow each owns an equal part; "
+                          "the other values take units from a common pool"),
+    [POOL] = NODE_GROUP("store", -1, NULL,
+                        "the group of the store that counts the units taken from the pool"),
+    [IN_DOUBT] = NODE_CHOICE("in_doubt", WAIT, STORE_NAMES("wait", "ask_peers", "abort"),
+                             "what a prepared warehouse does when the decision is overdue"),
     [PATIENCE] = STORE_DURATION(
         "patience", 500, "time after which a prepared warehouse considers the decision overdue"),
 };

@@ -144,12 +144,9 @@ void pbs_review(const struct sim_plan *plan, uint32_t group, struct sim_review *
 static const struct sim_setting settings[PBS_SETTING_COUNT] = {
 #define SETTING(name, ...) __VA_ARGS__,
 #include "nodes/dynamo/settings.def"
-    {.name = "replicas",
-     .type = SIM_SETTING_GROUP,
-     .standard = {-1, -1},
-     .protocol = &dynamo_protocol,
-     .summary = "the dynamo group to measure; the probes use its settings"},
-    STORE_COUNT("trials", 1000, 1, 4000000, "number of trials, each a write and then a read"),
+    NODE_GROUP("replicas", 0, &dynamo_protocol,
+               "the dynamo group to measure; the probes use its settings"),
+    NODE_COUNT("trials", 1000, 1, 4000000, "number of trials, each a write and then a read"),
     STORE_PERIOD("read_after", 0, 0, "time from the acknowledgement of the write to the read"),
 };
 

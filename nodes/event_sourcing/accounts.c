@@ -17,18 +17,18 @@ struct accounts {
 };
 
 static const struct sim_setting settings[ES_SETTINGS] = {
-    [ES_STORE] = STORE_GROUP("store", 0, "the group of the event store"),
+    [ES_STORE] = NODE_GROUP("store", 0, NULL, "the group of the event store"),
     [ES_PROJECTIONS] =
-        STORE_GROUP("projections", 0, "the group of the projections (the read side)"),
-    [ES_SNAPSHOT_EVERY] = STORE_COUNT("snapshot_every", 10, 0, INT32_MAX,
-                                      "save a snapshot after loading this many events; 0: never"),
-    [ES_CODE] = STORE_COUNT(
+        NODE_GROUP("projections", 0, NULL, "the group of the projections (the read side)"),
+    [ES_SNAPSHOT_EVERY] = NODE_COUNT("snapshot_every", 10, 0, INT32_MAX,
+                                     "save a snapshot after loading this many events; 0: never"),
+    [ES_CODE] = NODE_COUNT(
         "code_version", 1, 1, 2,
         "version of the code: snapshots of version 1 count dollars, and those of version 2 cents"),
-    [ES_CHECK_CODE] = STORE_FLAG("check_code_version", 1,
-                                 "ignore a snapshot that a different code version saved"),
-    [ES_WAIT] = STORE_FLAG("wait_for_position", 1,
-                           "a query is refused until the read model has the client's last event"),
+    [ES_CHECK_CODE] =
+        NODE_FLAG("check_code_version", 1, "ignore a snapshot that a different code version saved"),
+    [ES_WAIT] = NODE_FLAG("wait_for_position", 1,
+                          "a query is refused until the read model has the client's last event"),
 };
 
 #define ON_ACCOUNT                                                                                 \

@@ -64,20 +64,20 @@ static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS_WITH(KAFKA_OPTIONAL_SERVERS),
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
-    [TOPIC] = KAFKA_NAME_SETTING(
+    [TOPIC] = NODE_TEXT(
         "topic",
         "keep the log in one partition of this Kafka topic; by default it is a table on disk"),
     [POSITIONS] =
-        STORE_CHOICE("positions", AT_INSERT, STORE_NAMES("at_insert", "at_commit"),
-                     "when a transaction on the table is assigned its position in the log"),
+        NODE_CHOICE("positions", AT_INSERT, STORE_NAMES("at_insert", "at_commit"),
+                    "when a transaction on the table is assigned its position in the log"),
     [TRANSACTION_TIME] =
         STORE_RANGE("transaction_time", 1, 20, "time from a transaction's insert to its commit"),
-    [EXPECTED_VERSION] = STORE_FLAG("expected_version", 1,
-                                    "an append fails if the stream has grown since it was loaded"),
+    [EXPECTED_VERSION] = NODE_FLAG("expected_version", 1,
+                                   "an append fails if the stream has grown since it was loaded"),
     [DEDUPLICATE] =
-        STORE_FLAG("deduplicate", 1, "a repeated command gets the answer of its first event"),
-    [MONOTONIC_TIME] = STORE_FLAG("monotonic_time", 1,
-                                  "an event's time is never before that of the previous event"),
+        NODE_FLAG("deduplicate", 1, "a repeated command gets the answer of its first event"),
+    [MONOTONIC_TIME] = NODE_FLAG("monotonic_time", 1,
+                                 "an event's time is never before that of the previous event"),
     [SETTINGS] = KAFKA_CONNECTION_SETTINGS,
     KAFKA_PRODUCER_MORE_SETTINGS,
     KAFKA_CONSUMER_MORE_SETTINGS,

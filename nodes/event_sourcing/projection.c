@@ -8,8 +8,8 @@ struct row {
 
 enum checkpoint { ATOMIC, AFTER, BEFORE };
 static const struct sim_setting settings[PROJECTION_SETTINGS] = {
-    [PROJECTION_STORE] = STORE_GROUP("store", 0, "the group of the event store"),
-    [PROJECTION_READER] = STORE_CHOICE(
+    [PROJECTION_STORE] = NODE_GROUP("store", 0, NULL, "the group of the event store"),
+    [PROJECTION_READER] = NODE_CHOICE(
         "reader", READER_HORIZON, STORE_NAMES("naive", "waits", "tracks_gaps", "horizon"),
         "what a reader does at a gap in the positions: skip it; wait; skip it and check again "
         "later; or stay below the oldest open transaction"),
@@ -19,13 +19,13 @@ static const struct sim_setting settings[PROJECTION_SETTINGS] = {
         STORE_DURATION("poll_interval", 20, "the pause after a poll without new events"),
     [PROJECTION_WORK] = STORE_PERIOD("work_per_event", SIM_MS, 0, "the time to apply an event"),
     [PROJECTION_CHECKPOINT] =
-        STORE_CHOICE("checkpoint", ATOMIC, STORE_NAMES("atomic", "after", "before"),
-                     "when the checkpoint is saved: with each change of the read model, or after "
-                     "or before each page of events"),
+        NODE_CHOICE("checkpoint", ATOMIC, STORE_NAMES("atomic", "after", "before"),
+                    "when the checkpoint is saved: with each change of the read model, or after "
+                    "or before each page of events"),
     [PROJECTION_GUARD] =
-        STORE_FLAG("version_guard", 0, "a row ignores events that are not newer than its version"),
+        NODE_FLAG("version_guard", 0, "a row ignores events that are not newer than its version"),
     [PROJECTION_MUTE] =
-        STORE_FLAG("mute_replay", 1, "a rebuild sends no email; each live event still sends one"),
+        NODE_FLAG("mute_replay", 1, "a rebuild sends no email; each live event still sends one"),
 };
 
 static struct es_account account_of(const struct projection *p, uint64_t generation,

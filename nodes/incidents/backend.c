@@ -14,9 +14,9 @@ const struct sim_protocol *const backend_protocols[] = {&backend_protocol, NULL}
 
 enum { DEDUPLICATE, SETTING_COUNT };
 static const struct sim_setting settings[SETTING_COUNT] = {
-    STORE_FLAG("deduplicate", false,
-               "Remember the ids of the last 256 calls in memory, and answer a retry without "
-               "executing it again."),
+    NODE_FLAG("deduplicate", false,
+              "Remember the ids of the last 256 calls in memory, and answer a retry without "
+              "executing it again."),
 };
 
 static bool remembers(const struct backend *b, const uint64_t call[2])

@@ -24,7 +24,7 @@ struct zone {
 enum { PLAN_INTERVAL, CONDITIONAL_WRITES, ZONE_SETTING_COUNT };
 static const struct sim_setting zone_settings[ZONE_SETTING_COUNT] = {
     STORE_DURATION("plan_interval", 3000, "Time between two plans."),
-    STORE_FLAG("conditional_writes", false, "Reject a plan that is older than the active one."),
+    NODE_FLAG("conditional_writes", false, "Reject a plan that is older than the active one."),
 };
 
 static void apply(struct zone *z, struct sim_env *env, uint64_t plan)
@@ -95,11 +95,11 @@ struct enactor {
 enum { POLL_TIMER, APPLY_TIMER, CLEAN_UP_TIMER };
 enum { ZONE, POLL_INTERVAL, STEP_TIME, KEPT_PLANS, ENACTOR_SETTING_COUNT };
 static const struct sim_setting enactor_settings[ENACTOR_SETTING_COUNT] = {
-    INCIDENT_GROUP("dns", dns, "The dns_zone to update."),
+    NODE_GROUP("dns", 0, &dns, "The dns_zone to update."),
     STORE_DURATION("poll_interval", 1000, "Time between two checks for a new plan."),
     STORE_DURATION("step_time", 600,
                    "Time from the check to the write, and from the write to the clean-up."),
-    STORE_COUNT("kept_plans", 3, 0, 1000000, "Number of older plans that a clean-up keeps."),
+    NODE_COUNT("kept_plans", 3, 0, 1000000, "Number of older plans that a clean-up keeps."),
 };
 
 static void enactor_event(void *state, struct sim_env *env, const struct sim_event *event)

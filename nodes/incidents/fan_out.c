@@ -14,11 +14,11 @@ struct fan_out {
 
 enum { BACKENDS, CALLS, PARALLEL, TIMEOUT, ATTEMPTS, SETTING_COUNT };
 static const struct sim_setting settings[SETTING_COUNT] = {
-    INCIDENT_GROUP("backends", backend_protocol, "The group whose members get the calls in turn."),
-    STORE_COUNT("calls", 1, 1, CALLS_MAX, "Backend calls for each request."),
-    STORE_COUNT("parallel", CALLS_MAX, 1, CALLS_MAX, "Maximum number of concurrent calls."),
+    NODE_GROUP("backends", 0, &backend_protocol, "The group whose members get the calls in turn."),
+    NODE_COUNT("calls", 1, 1, CALLS_MAX, "Backend calls for each request."),
+    NODE_COUNT("parallel", CALLS_MAX, 1, CALLS_MAX, "Maximum number of concurrent calls."),
     STORE_DURATION("timeout", 100, "Time to wait for the answer to one attempt."),
-    STORE_COUNT("attempts", 1, 1, 100, "Attempts of a call before the request fails."),
+    NODE_COUNT("attempts", 1, 1, 100, "Attempts of a call before the request fails."),
 };
 
 static void attempt(struct fan_out *f, struct sim_env *env, uint32_t call)

@@ -10,13 +10,6 @@ extern const struct sim_protocol backend_protocol;
 extern const struct sim_protocol *const backend_protocols[];
 extern const struct sim_node_kind backend_kind; /* Tells both words when it executes a call. */
 
-/* The row of a required setting that names a group. */
-#define INCIDENT_GROUP(name_, protocol_, summary_)                                                 \
-    {                                                                                              \
-        .name = (name_), .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .maximum = INT32_MAX,    \
-        .protocol = &(protocol_), .summary = (summary_)                                            \
-    }
-
 /* A client's operation that waits for a backend. */
 struct incident_request {
     uint64_t id; /* Random, so that it differs after a restart; 0: there is no request. */

@@ -16,14 +16,14 @@ struct front_end {
 
 enum { METADATA, BASE_THREADS, THREAD_LIMIT, CELLS, INTERVAL, LOAD_TIMEOUT, SETTING_COUNT };
 static const struct sim_setting settings[SETTING_COUNT] = {
-    INCIDENT_GROUP("metadata", backend_protocol,
-                   "The group from which a starting server loads the shard map."),
-    STORE_COUNT("base_threads", 20, 0, 1000000, "Threads of a server without peers."),
-    STORE_COUNT("thread_limit", 32, 1, 1000000,
-                "Maximum number of threads that the operating system allows."),
-    STORE_COUNT("cells", 1, 1, 1000,
-                "Number of cells into which the fleet is divided. A server knows only the peers in "
-                "its own cell."),
+    NODE_GROUP("metadata", 0, &backend_protocol,
+               "The group from which a starting server loads the shard map."),
+    NODE_COUNT("base_threads", 20, 0, 1000000, "Threads of a server without peers."),
+    NODE_COUNT("thread_limit", 32, 1, 1000000,
+               "Maximum number of threads that the operating system allows."),
+    NODE_COUNT("cells", 1, 1, 1000,
+               "Number of cells into which the fleet is divided. A server knows only the peers in "
+               "its own cell."),
     STORE_DURATION("announce_interval", 5000, "Time between two announcements to all peers."),
     STORE_DURATION(
         "load_timeout", 3000,

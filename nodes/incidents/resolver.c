@@ -15,9 +15,9 @@ struct resolver {
 enum { UPSTREAM, CLOCK, SETTING_COUNT };
 enum { WALL, MONOTONIC };
 static const struct sim_setting settings[SETTING_COUNT] = {
-    INCIDENT_GROUP("upstream", backend_protocol, "The group that answers the queries."),
-    STORE_CHOICE("clock", WALL, STORE_NAMES("wall", "monotonic"),
-                 "The clock that measures round trips."),
+    NODE_GROUP("upstream", 0, &backend_protocol, "The group that answers the queries."),
+    NODE_CHOICE("clock", WALL, STORE_NAMES("wall", "monotonic"),
+                "The clock that measures round trips."),
 };
 
 static uint64_t now_ns(const struct sim_env *env)

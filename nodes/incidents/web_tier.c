@@ -37,25 +37,25 @@ enum {
 };
 enum { CPU, CPU_AND_THREADS };
 static const struct sim_setting settings[SETTING_COUNT] = {
-    INCIDENT_GROUP("backends", backend_protocol, "The group that each request calls."),
-    STORE_COUNT("hosts", 7, 1, HOSTS_MAX, "Number of hosts at the start."),
-    STORE_COUNT("threads", 2, 1, THREADS_MAX,
-                "Worker threads of a host. A request that finds all threads busy is refused."),
+    NODE_GROUP("backends", 0, &backend_protocol, "The group that each request calls."),
+    NODE_COUNT("hosts", 7, 1, HOSTS_MAX, "Number of hosts at the start."),
+    NODE_COUNT("threads", 2, 1, THREADS_MAX,
+               "Worker threads of a host. A request that finds all threads busy is refused."),
     STORE_DURATION("timeout", 3000, "Time after which a thread retries its call."),
     STORE_DURATION("scale_interval", 5000,
                    "Time between autoscaler decisions, and also the time to provision a host."),
-    STORE_COUNT("target_requests", 75, 1, 1000000,
-                "Requests in an interval that bring a host to its target cpu load."),
-    STORE_CHOICE("scale_in", CPU, STORE_NAMES("cpu", "cpu_and_threads"),
-                 "What must be underused before the autoscaler removes a host."),
-    STORE_COUNT(
+    NODE_COUNT("target_requests", 75, 1, 1000000,
+               "Requests in an interval that bring a host to its target cpu load."),
+    NODE_CHOICE("scale_in", CPU, STORE_NAMES("cpu", "cpu_and_threads"),
+                "What must be underused before the autoscaler removes a host."),
+    NODE_COUNT(
         "scale_out_after", 6, 1, 1000,
         "Consecutive intervals with refused requests after which the autoscaler adds hosts."),
-    STORE_COUNT("scale_out_by", 12, 1, HOSTS_MAX,
-                "Number of hosts that the autoscaler adds at once."),
-    STORE_COUNT("provision_limit", 4, 1, HOSTS_MAX,
-                "Maximum number of hosts that can be provisioned at once. With more, the service "
-                "runs out of open files and finishes none."),
+    NODE_COUNT("scale_out_by", 12, 1, HOSTS_MAX,
+               "Number of hosts that the autoscaler adds at once."),
+    NODE_COUNT("provision_limit", 4, 1, HOSTS_MAX,
+               "Maximum number of hosts that can be provisioned at once. With more, the service "
+               "runs out of open files and finishes none."),
 };
 
 static void scale(struct web_tier *w, struct sim_env *env)

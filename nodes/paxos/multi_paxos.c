@@ -7,14 +7,10 @@ enum { PHASE1_QUORUM = PAXOS_SETTING_COUNT, PHASE2_QUORUM, SETTING_COUNT };
 
 static const struct sim_setting settings[SETTING_COUNT] = {
     PAXOS_SETTINGS,
-    {.name = "phase1_quorum",
-     .type = SIM_SETTING_COUNT,
-     .maximum = STORE_NODES_MAX,
-     .summary = "Promises needed to elect a leader, including its own; 0: a majority."},
-    {.name = "phase2_quorum",
-     .type = SIM_SETTING_COUNT,
-     .maximum = STORE_NODES_MAX,
-     .summary = "Acceptors needed to choose a value, including the leader; 0: a majority."},
+    NODE_COUNT("phase1_quorum", 0, 0, STORE_NODES_MAX,
+               "Promises needed to elect a leader, including its own; 0: a majority."),
+    NODE_COUNT("phase2_quorum", 0, 0, STORE_NODES_MAX,
+               "Acceptors needed to choose a value, including the leader; 0: a majority."),
 };
 
 static const struct sim_planted_bug bugs[PAXOS_BUG_COUNT] = {

@@ -208,23 +208,16 @@ static void monitor_event(void *state, struct sim_env *env, const struct sim_eve
 static const struct sim_setting server_settings[PB_SETTING_COUNT] = {
 #define SETTING(name, ...) __VA_ARGS__,
 #include "nodes/primary_backup/settings.def"
-    {.name = "monitors",
-     .type = SIM_SETTING_GROUP,
-     .standard = {-1, -1},
-     .minimum = -1,
-     .protocol = &protocol,
-     .summary = "a group of failover_monitor; without it the servers run the monitors"},
+    NODE_GROUP("monitors", -1, &protocol,
+               "a group of failover_monitor; without it the servers run the monitors"),
     RETRY_TIMEOUT_SETTING,
 };
 
 static const struct sim_setting monitor_settings[PB_SETTING_COUNT] = {
 #define SETTING(name, ...) __VA_ARGS__,
 #include "nodes/primary_backup/settings.def"
-    {.name = "servers",
-     .type = SIM_SETTING_GROUP,
-     .standard = {-1, -1},
-     .protocol = &protocol,
-     .summary = "the primary_backup group to watch; the monitors use its settings"},
+    NODE_GROUP("servers", 0, &protocol,
+               "the primary_backup group to watch; the monitors use its settings"),
     RETRY_TIMEOUT_SETTING,
 };
 

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "nodes/base/settings.h"
 #include "nodes/process/services.h"
 #include "nodes/process/topology.h"
 #include "nodes/process/workloads.h"
@@ -36,54 +37,26 @@ static const struct sim_setting settings[] = {
      .standard = {-1, -1},
      .starts = true,
      .summary = "the shell command that starts the program"},
-    {.name = "topology",
-     .type = SIM_SETTING_CHOICE,
-     .choices = topology_names,
-     .summary = "the neighbours that each node is given in the topology message at the start"},
-    {.name = "services",
-     .type = SIM_SETTING_GROUP,
-     .standard = {-1, -1},
-     .minimum = -1,
-     .protocol = &services_protocol,
-     .summary = "the group that answers messages to lin-kv, seq-kv, lww-kv and lin-tso"},
-    {.name = "first_id",
-     .type = SIM_SETTING_COUNT,
-     .standard = {1, 1},
-     .maximum = 1,
-     .summary =
-         "1: programs have the ids n1, n2, ...; 0: n0, n1, ..., as with Maelstrom's --node-count"},
-    {.name = "maelstrom",
-     .type = SIM_SETTING_BOOL,
-     .maximum = 1,
-     .summary =
-         "send requests and validate answers as Maelstrom's tool does, and apply its checks"},
-    {.name = "quiet_period",
-     .type = SIM_SETTING_DURATION,
-     .maximum = INT64_MAX,
-     .summary = "the time without requests between healing and one final read of each node; 0s: "
-                "nodes are read repeatedly"},
-    {.name = "new_logs_every",
-     .type = SIM_SETTING_DURATION,
-     .maximum = INT64_MAX,
-     .summary = "how often clients of the kafka workload move on to empty logs; 0s: never"},
-    {.name = "cpus",
-     .type = SIM_SETTING_COUNT,
-     .standard = {2, 2},
-     .minimum = 1,
-     .maximum = 64,
-     .summary = "the number of cpus that the program sees"},
-    {.name = "memory",
-     .type = SIM_SETTING_SIZE,
-     .standard = {INT64_C(2) << 30, INT64_C(2) << 30},
-     .minimum = INT64_C(1) << 20,
-     .maximum = INT64_MAX,
-     .summary = "the limit for the program's memory, and again for its files"},
-    {.name = "open_folders",
-     .type = SIM_SETTING_TEXT,
-     .standard = {-1, -1},
-     .minimum = -1,
-     .summary = "absolute folders, separated by ':', in which the program changes real files, such "
-                "as coverage data"},
+    NODE_CHOICE("topology", 0, topology_names,
+                "the neighbours that each node is given in the topology message at the start"),
+    NODE_GROUP("services", -1, &services_protocol,
+               "the group that answers messages to lin-kv, seq-kv, lww-kv and lin-tso"),
+    NODE_COUNT(
+        "first_id", 1, 0, 1,
+        "1: programs have the ids n1, n2, ...; 0: n0, n1, ..., as with Maelstrom's --node-count"),
+    NODE_FLAG("maelstrom", false,
+              "send requests and validate answers as Maelstrom's tool does, and apply its checks"),
+    NODE_DURATION("quiet_period", 0, 0, INT64_MAX,
+                  "the time without requests between healing and one final read of each node; 0s: "
+                  "nodes are read repeatedly"),
+    NODE_DURATION("new_logs_every", 0, 0, INT64_MAX,
+                  "how often clients of the kafka workload move on to empty logs; 0s: never"),
+    NODE_COUNT("cpus", 2, 1, 64, "the number of cpus that the program sees"),
+    NODE_SIZE("memory", INT64_C(2) << 30, INT64_C(1) << 20, INT64_MAX,
+              "the limit for the program's memory, and again for its files"),
+    NODE_TEXT("open_folders",
+              "absolute folders, separated by ':', in which the program changes real files, such "
+              "as coverage data"),
     [PROCESS_MESSAGE_LIMIT] = {"message_limit", SIM_SETTING_COUNT, .maximum = 1000000000,
                                .summary = "the run ends if a node keeps receiving more messages a "
                                           "second than this from nodes and services; 0: no limit"},

@@ -9,9 +9,9 @@ enum { SESSION_GUARANTEES = PAXOS_SETTING_COUNT, SETTING_COUNT };
 
 static const struct sim_setting settings[SETTING_COUNT] = {
     PAXOS_SETTINGS,
-    STORE_FLAG("session_guarantees", true,
-               "A read waits until the replica has applied every write that its client has seen. "
-               "Otherwise only clients that never switch replicas get sequential consistency."),
+    NODE_FLAG("session_guarantees", true,
+              "A read waits until the replica has applied every write that its client has seen. "
+              "Otherwise only clients that never switch replicas get sequential consistency."),
 };
 
 struct sequential {

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "nodes/base/settings.h"
 #include "sim/base/verdict.h"
 #include "sim/host/calls.h"
 #include "sim/process.h"
@@ -37,12 +38,10 @@ static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
                             "the command that starts the adapter, in place of the product's"},
     [SERVER_ADAPTER_ARGUMENTS] = {"adapter_arguments", TEXT,
                                   .summary = "more arguments for the adapter, such as acks=1"},
-    [SERVER_CPUS] = {"cpus", SIM_SETTING_COUNT, .standard = {1, 1}, .minimum = 1, .maximum = 64,
-                     .summary = "the number of cpus that the server sees"},
-    [SERVER_MEMORY] = {"memory", SIM_SETTING_SIZE, .standard = {INT64_C(2) << 30, INT64_C(2) << 30},
-                       .minimum = INT64_C(16) << 20, .maximum = INT64_C(1) << 40,
-                       .summary = "the limit for the memory of a node's programs, and again for "
-                                  "their files"},
+    [SERVER_CPUS] = NODE_COUNT("cpus", 1, 1, 64, "the number of cpus that the server sees"),
+    [SERVER_MEMORY] = NODE_SIZE("memory", INT64_C(2) << 30, INT64_C(16) << 20, INT64_C(1) << 40,
+                                "the limit for the memory of a node's programs, and again for "
+                                "their files"),
     [SERVER_OPEN_FOLDERS] = {"open_folders", TEXT,
                              .summary = "real folders that the server may write to, separated by "
                                         "colons"},

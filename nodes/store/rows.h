@@ -44,11 +44,4 @@ uint32_t store_member(const struct store *s, uint32_t setting, uint32_t place);
 void store_review_kind(const struct sim_plan *plan, uint32_t group, struct sim_review *review,
                        uint32_t setting, const struct sim_node_kind *kind);
 
-/* A row of a kind's settings; `least` is -1 if it is optional, else 0. */
-#define STORE_GROUP(name_, least, summary_)                                                        \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = least,          \
-        .summary = summary_                                                                        \
-    }
-
 #endif

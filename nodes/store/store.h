@@ -12,6 +12,7 @@
 #define NODES_STORE_STORE_H
 
 #include "nodes/base/grow.h"
+#include "nodes/base/settings.h"
 #include "nodes/kv/kv.h"
 #include "sim/plan/configuration.h"
 
@@ -152,36 +153,12 @@ uint64_t store_duration_ns(struct store *s, uint32_t setting);
 
 /* Rows of a kind's settings. */
 #define STORE_DURATION(name_, ms, summary_)                                                        \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_DURATION, .standard = {(ms)*SIM_MS, (ms)*SIM_MS},       \
-        .minimum = SIM_MS, .maximum = 3600 * SIM_S, .summary = summary_                            \
-    }
+    NODE_DURATION(name_, (ms)*SIM_MS, SIM_MS, 3600 * SIM_S, summary_)
 #define STORE_RANGE(name_, low_ms, high_ms, summary_)                                              \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_DURATION_RANGE,                                         \
-        .standard = {(low_ms)*SIM_MS, (high_ms)*SIM_MS}, .minimum = SIM_MS,                        \
-        .maximum = 3600 * SIM_S, .summary = summary_                                               \
-    }
+    NODE_RANGE(name_, DURATION_RANGE, (low_ms)*SIM_MS, (high_ms)*SIM_MS, SIM_MS, 3600 * SIM_S,     \
+               summary_)
 #define STORE_PERIOD(name_, ns, least_ns, summary_)                                                \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_DURATION, .standard = {ns, ns}, .minimum = least_ns,    \
-        .maximum = 365 * 86400 * SIM_S, .summary = summary_                                        \
-    }
-#define STORE_COUNT(name_, count, least, most, summary_)                                           \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_COUNT, .standard = {count, count}, .minimum = least,    \
-        .maximum = most, .summary = summary_                                                       \
-    }
-#define STORE_CHOICE(name_, index, names, summary_)                                                \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_CHOICE, .standard = {index, index}, .choices = names,   \
-        .summary = summary_                                                                        \
-    }
+    NODE_DURATION(name_, ns, least_ns, 365 * 86400 * SIM_S, summary_)
 #define STORE_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
-#define STORE_FLAG(name_, on, summary_)                                                            \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_BOOL, .standard = {on, on}, .maximum = 1,               \
-        .summary = summary_                                                                        \
-    }
 
 #endif

@@ -1,43 +1,35 @@
 /* The settings of a server, with the names of zoo.cfg. */
 #include "nodes/zookeeper/server.h"
 
+#include "nodes/base/settings.h"
 #include "sim/plan/configuration.h"
-
-#define NUMBER(setting, value, least, most, text)                                                  \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_COUNT, .standard = {value, value}, .minimum = least,  \
-        .maximum = most, .summary = text                                                           \
-    }
 
 static const char *const read_modes[] = {"local", "sync", "log", NULL};
 
 const struct sim_setting zk_settings[ZK_SETTINGS] = {
-    [ZK_SET_TICK] =
-        NUMBER("tickTime", 2000, 1, 3600000, "The unit of ZooKeeper's timeouts, in milliseconds."),
-    [ZK_SET_INIT_LIMIT] =
-        NUMBER("initLimit", 10, 1, 100000, "Ticks that followers have to connect and synchronize."),
+    [ZK_SET_TICK] = NODE_COUNT("tickTime", 2000, 1, 3600000,
+                               "The unit of ZooKeeper's timeouts, in milliseconds."),
+    [ZK_SET_INIT_LIMIT] = NODE_COUNT("initLimit", 10, 1, 100000,
+                                     "Ticks that followers have to connect and synchronize."),
     [ZK_SET_SYNC_LIMIT] =
-        NUMBER("syncLimit", 5, 1, 100000,
-               "A leader and a follower disconnect after this many ticks without a message, or "
-               "without the acknowledgement of a proposal."),
-    [ZK_SET_MIN_SESSION] = NUMBER("minSessionTimeout", 0, 0, INT32_MAX,
-                                  "The shortest session timeout, in milliseconds; 0: 2 ticks."),
-    [ZK_SET_MAX_SESSION] = NUMBER("maxSessionTimeout", 0, 0, INT32_MAX,
-                                  "The longest session timeout, in milliseconds; 0: 20 ticks."),
+        NODE_COUNT("syncLimit", 5, 1, 100000,
+                   "A leader and a follower disconnect after this many ticks without a message, or "
+                   "without the acknowledgement of a proposal."),
+    [ZK_SET_MIN_SESSION] = NODE_COUNT("minSessionTimeout", 0, 0, INT32_MAX,
+                                      "The shortest session timeout, in milliseconds; 0: 2 ticks."),
+    [ZK_SET_MAX_SESSION] = NODE_COUNT("maxSessionTimeout", 0, 0, INT32_MAX,
+                                      "The longest session timeout, in milliseconds; 0: 20 ticks."),
     [ZK_SET_SNAP_COUNT] =
-        NUMBER("snapCount", 100000, 2, INT32_MAX, "Transactions between two snapshots."),
-    [ZK_SET_COMMIT_LOG] =
-        NUMBER("commitLogCount", 500, 1, INT32_MAX,
-               "A follower that lacks more than this many committed transactions gets a snapshot."),
-    [ZK_SET_MAX_NOTIFICATION] =
-        NUMBER("fastleader.maxNotificationInterval", 60000, 1, INT32_MAX,
-               "A server repeats its vote at intervals that double up to this many milliseconds."),
-    [ZK_SET_READ_MODE] = {.name = "read_mode",
-                          .type = SIM_SETTING_CHOICE,
-                          .maximum = ZK_READ_LOG,
-                          .choices = read_modes,
-                          .summary = "How clients read: from their server, from their server after "
-                                     "sync(), or through the log."},
+        NODE_COUNT("snapCount", 100000, 2, INT32_MAX, "Transactions between two snapshots."),
+    [ZK_SET_COMMIT_LOG] = NODE_COUNT(
+        "commitLogCount", 500, 1, INT32_MAX,
+        "A follower that lacks more than this many committed transactions gets a snapshot."),
+    [ZK_SET_MAX_NOTIFICATION] = NODE_COUNT(
+        "fastleader.maxNotificationInterval", 60000, 1, INT32_MAX,
+        "A server repeats its vote at intervals that double up to this many milliseconds."),
+    [ZK_SET_READ_MODE] = NODE_CHOICE("read_mode", 0, read_modes,
+                                     "How clients read: from their server, from their server after "
+                                     "sync(), or through the log."),
 };
 
 static struct sim_value session_limits(int64_t tick_ms, int64_t min_ms, int64_t max_ms)

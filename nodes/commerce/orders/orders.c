@@ -1,6 +1,7 @@
 #include "nodes/commerce/orders/orders.h"
 
 #include "nodes/base/grow.h"
+#include "nodes/base/settings.h"
 #include "nodes/commerce/payments/client.h"
 #include "nodes/kv/table.h"
 
@@ -34,30 +35,18 @@ static const struct sim_setting settings[ORDERS_SETTING_COUNT] = {
                       A_GROUP,
                       .objects = UINT32_C(1) << SIM_OBJECT_REGISTER,
                       .summary = "the group of the store that counts units sold"},
-    [ORDERS_PAYMENTS] = {.name = "payments",
-                         A_GROUP,
-                         .protocol = &payments_protocol,
-                         .summary = "the group of the payment provider"},
+    [ORDERS_PAYMENTS] =
+        NODE_GROUP("payments", 0, &payments_protocol, "the group of the payment provider"),
     [ORDERS_JOURNAL] = {.name = "journal",
                         A_GROUP,
                         .objects = UINT32_C(1) << SIM_OBJECT_LIST,
                         .summary = "the group of the store that keeps the list of orders"},
-    [ORDERS_ITEMS] = {.name = "items",
-                      .type = SIM_SETTING_COUNT,
-                      .standard = {100, 100},
-                      .minimum = 1,
-                      .maximum = UINT32_MAX,
-                      .summary = "units of each item in stock"},
+    [ORDERS_ITEMS] = NODE_COUNT("items", 100, 1, UINT32_MAX, "units of each item in stock"),
     [ORDERS_RESERVE] =
-        {.name = "reserve",
-         .type = SIM_SETTING_CHOICE,
-         .standard = {COMPARE_AND_SET, COMPARE_AND_SET},
-         .choices = reserves,
-         .summary = "how the stock is updated: by compare-and-set, or by an unconditional write"},
-    [ORDERS_IDEMPOTENCY] = {.name = "idempotency_keys",
-                            .type = SIM_SETTING_BOOL,
-                            .standard = {1, 1},
-                            .summary = "retries of a payment use the same idempotency key"},
+        NODE_CHOICE("reserve", COMPARE_AND_SET, reserves,
+                    "how the stock is updated: by compare-and-set, or by an unconditional write"),
+    [ORDERS_IDEMPOTENCY] =
+        NODE_FLAG("idempotency_keys", true, "retries of a payment use the same idempotency key"),
 };
 
 static const char *const reserved_fields[] = {"order", "item", "count", NULL};

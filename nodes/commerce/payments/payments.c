@@ -30,8 +30,8 @@ static const struct sim_fact facts[] = {[FACT_CHARGES] = {.name = "charges"}};
 
 enum setting { CARD_LIMIT, KEY_LIFETIME, SETTINGS };
 static const struct sim_setting settings[SETTINGS] = {
-    [CARD_LIMIT] = STORE_COUNT("card_limit", 1000, 0, INT32_MAX,
-                               "the provider declines charges above this amount"),
+    [CARD_LIMIT] = NODE_COUNT("card_limit", 1000, 0, INT32_MAX,
+                              "the provider declines charges above this amount"),
     [KEY_LIFETIME] = STORE_PERIOD("key_lifetime", 86400 * SIM_S, SIM_MS,
                                   "the provider forgets an idempotency key after this time"),
 };

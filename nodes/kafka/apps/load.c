@@ -72,11 +72,9 @@ static const struct sim_setting settings[] = {
     [RESTART] = KAFKA_RESTART_SETTING(0),
     [CONNECTIONS] = KAFKA_CONNECTION_SETTINGS,
     KAFKA_PRODUCER_MORE_SETTINGS,
-    [HOT_KEY] = {.name = "hot.key.percent",
-                 .type = SIM_SETTING_COUNT,
-                 .maximum = 100,
-                 .summary = "this percentage of the records has the key 1"},
-    KAFKA_TEXT("phases", KAFKA_PHASES_SUMMARY),
+    [HOT_KEY] =
+        NODE_COUNT("hot.key.percent", 0, 0, 100, "this percentage of the records has the key 1"),
+    NODE_TEXT("phases", KAFKA_PHASES_SUMMARY),
 };
 
 enum fact { FACT_ACKED, FACT_FAILED, FACTS };

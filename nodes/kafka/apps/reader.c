@@ -65,7 +65,7 @@ static const struct sim_setting settings[] = {
     [PARTITION_WORK] = KAFKA_WORK_SETTING(
         "work_per_partition",
         "the time to set up a newly assigned partition, for example to load its state"),
-    [POLLS_ON] = KAFKA_FLAG(
+    [POLLS_ON] = NODE_FLAG(
         "polls_on", 0, "the application processes records on a separate thread, and keeps polling"),
     [RESTART] =
         KAFKA_NUMBER("restart.ms", 0, 0,
@@ -82,7 +82,7 @@ static const struct sim_setting settings[] = {
     [POISON] = KAFKA_NUMBER(
         "poison.offset", -1, -1,
         "the record at this offset of a partition makes the application fail each time; -1: none"),
-    KAFKA_TEXT("phases", KAFKA_PHASES_SUMMARY),
+    NODE_TEXT("phases", KAFKA_PHASES_SUMMARY),
 };
 
 /* ---- The application ----------------------------------------------------------------------- */

@@ -40,7 +40,7 @@ static const struct sim_setting settings[] = {
     KAFKA_CLIENT_SETTINGS,
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
-    [TOPIC] = KAFKA_NAME_SETTING("topic", "the topic that holds the writes"),
+    [TOPIC] = NODE_TEXT("topic", "the topic that holds the writes"),
     [READ_MODE] = KAFKA_CHOICE_SETTING("read_mode", STORE_NAMES("local", "log"), 0,
                                        "how reads are served: local, from the records consumed so "
                                        "far; log, after a marker has passed through the topic"),

@@ -41,11 +41,7 @@ enum kafka_client_setting {
 #define KAFKA_TOPIC_SETTING(setting, text) \
     {.name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, \
      .maximum = KAFKA_CLIENT_TOPICS, .summary = text "; separate several with commas"}
-#define KAFKA_NAME_SETTING(setting, text) \
-    {.name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1, .summary = text}
-#define KAFKA_CHOICE_SETTING(setting, names, index, text) \
-    {.name = setting, .type = SIM_SETTING_CHOICE, .standard = {index, index}, .choices = names, \
-     .summary = text}
+#define KAFKA_CHOICE_SETTING(setting, names, index, text) NODE_CHOICE(setting, index, names, text)
 /* clang-format on */
 
 /* The number of a component's first request. It is random, so that the component does not mistake

@@ -54,7 +54,7 @@ extern const char *const kafka_remote_assignors[];
         "where to start reading without a valid offset; none: the consumer fails"), \
     KAFKA_CHOICE_SETTING("isolation.level", kafka_isolation_levels, 0, \
         "read_committed waits for the end of transactions, and skips aborted ones"), \
-    KAFKA_NAME_SETTING("client.rack", \
+    NODE_TEXT("client.rack", \
         "if set to any value, each consumer's rack is its zone, and it may fetch from a replica there"), \
     KAFKA_NUMBER("fetch.max.wait.ms", 500, 0, "maximum time that a fetch waits for records"), \
     KAFKA_NUMBER("fetch.min.bytes", 1, 0, "a fetch waits until this many bytes are available"), \
@@ -63,19 +63,19 @@ extern const char *const kafka_remote_assignors[];
     KAFKA_NUMBER("max.poll.records", 500, 1, "maximum number of records that a poll returns"), \
     KAFKA_NUMBER("max.poll.interval.ms", 300000, 1, \
         "an application that does not poll for this long leaves the group"), \
-    KAFKA_NAME_SETTING("group.id", "the consumer group; its members share the partitions"), \
-    KAFKA_NAME_SETTING("group.instance.id", \
+    NODE_TEXT("group.id", "the consumer group; its members share the partitions"), \
+    NODE_TEXT("group.instance.id", \
         "static membership: a member that restarts with the same id keeps its partitions; each node appends its number"), \
     KAFKA_CHOICE_SETTING("group.protocol", kafka_group_protocols, 0, \
         "the rebalance protocol; with consumer, the coordinator assigns partitions, and no rebalance stops the whole group (KIP-848)"), \
-    KAFKA_NAME_SETTING("partition.assignment.strategy", \
+    NODE_TEXT("partition.assignment.strategy", \
         "with group.protocol=classic, a list of range, roundrobin, sticky, cooperative-sticky, or their classes; by default the first and the last"), \
     KAFKA_CHOICE_SETTING("group.remote.assignor", kafka_remote_assignors, 0, \
         "the coordinator's assignor, with group.protocol=consumer"), \
     KAFKA_NUMBER("session.timeout.ms", 45000, 1, \
         "with group.protocol=classic, a member without a heartbeat for this long is removed"), \
     KAFKA_NUMBER("heartbeat.interval.ms", 3000, 1, "with group.protocol=classic, the time between heartbeats"), \
-    KAFKA_FLAG("enable.auto.commit", 1, "each poll commits the offsets of earlier polls"), \
+    NODE_FLAG("enable.auto.commit", 1, "each poll commits the offsets of earlier polls"), \
     KAFKA_NUMBER("auto.commit.interval.ms", 5000, 0, "time between automatic commits")
 
 #define KAFKA_CONSUMER_MORE_COUNT 1

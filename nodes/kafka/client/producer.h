@@ -55,7 +55,7 @@ extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-
 #define KAFKA_PRODUCER_SETTINGS(first) [first] = \
     KAFKA_CHOICE_SETTING("acks", kafka_acks, 2, \
         "a record counts as written when it is sent (0), when the leader has it (1), or when all in-sync replicas have it (all)"), \
-    KAFKA_FLAG("enable.idempotence", 1, "a retried record is written only once, and in order"), \
+    NODE_FLAG("enable.idempotence", 1, "a retried record is written only once, and in order"), \
     KAFKA_NUMBER("retries", INT32_MAX, 0, "maximum number of retries of a batch"), \
     KAFKA_BACKOFF_MAX_SETTING, \
     KAFKA_NUMBER("delivery.timeout.ms", 120000, 0, "the producer gives up on a record after this time"), \
@@ -66,12 +66,12 @@ extern const char *const kafka_acks[]; /* "0", "1", "all", and its other name "-
     KAFKA_NUMBER("max.block.ms", 60000, 0, "a record waits this long for room in the buffer"), \
     KAFKA_NUMBER("max.in.flight.requests.per.connection", 5, 1, \
         "maximum number of unanswered requests to one broker"), \
-    KAFKA_NAME_SETTING("transactional.id", \
+    NODE_TEXT("transactional.id", \
         "if set, records are written in transactions; in a group of several nodes, each appends its number"), \
     KAFKA_NUMBER("transaction.timeout.ms", 60000, 1, "the coordinator aborts a transaction that lasts longer")
 
 #define KAFKA_PRODUCER_MORE_SETTINGS \
-    KAFKA_FLAG("partitioner.adaptive.partitioning.enable", 1, \
+    NODE_FLAG("partitioner.adaptive.partitioning.enable", 1, \
         "the Java client sends fewer records without a key to partitions with long queues (KIP-794)"), \
     KAFKA_CHOICE_SETTING("partitioner", kafka_partitioners, 0, "how librdkafka chooses the partition of a record"), \
     KAFKA_NUMBER("sticky.partitioning.linger.ms", 10, 0, \

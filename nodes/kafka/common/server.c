@@ -4,15 +4,9 @@
 #include "nodes/kafka/common/wire.h"
 
 #define KAFKA_TIME(setting, low_ms, high_ms, text)                                                 \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_DURATION_RANGE,                                       \
-        .standard = {(low_ms)*SIM_MS, (high_ms)*SIM_MS}, .maximum = 86400 * SIM_S,                 \
-        .summary = "a setting of the model, not Kafka: " text                                      \
-    }
-#define KAFKA_ONE_OF(setting, words, text)                                                         \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_CHOICE, .choices = words, .summary = text             \
-    }
+    NODE_RANGE(setting, DURATION_RANGE, (low_ms)*SIM_MS, (high_ms)*SIM_MS, 0, 86400 * SIM_S,       \
+               "a setting of the model, not Kafka: " text)
+#define KAFKA_ONE_OF(setting, words, text) NODE_CHOICE(setting, 0, words, text)
 
 static const char *const selectors[] = {"org.apache.kafka.common.replica.LeaderSelector",
                                         "org.apache.kafka.common.replica.RackAwareReplicaSelector",
@@ -20,11 +14,7 @@ static const char *const selectors[] = {"org.apache.kafka.common.replica.LeaderS
 
 #include "nodes/zookeeper/protocol.h"
 
-#define KAFKA_ENSEMBLE(setting, text)                                                              \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = -1,           \
-        .protocol = &zk_protocol, .summary = text                                                  \
-    }
+#define KAFKA_ENSEMBLE(setting, text) NODE_GROUP(setting, -1, &zk_protocol, text)
 
 const struct sim_setting kafka_server_settings[KAFKA_SET_COUNT] = {
     [KAFKA_SET_VERSION] = KAFKA_VERSION_SETTING,

@@ -3,6 +3,7 @@
 #ifndef NODES_KAFKA_COMMON_SETTINGS_H
 #define NODES_KAFKA_COMMON_SETTINGS_H
 
+#include "nodes/base/settings.h"
 #include "nodes/kafka/common/protocol.h"
 #include "nodes/kafka/common/version.h"
 
@@ -13,36 +14,12 @@ extern const struct sim_configuration kafka_consumer_configuration;
 extern const struct sim_configuration kafka_client_configuration; /* For a kind with both. */
 
 #define KAFKA_NUMBER(setting, default_value, least, text)                                          \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
-        .minimum = least, .maximum = INT32_MAX, .summary = text                                    \
-    }
+    NODE_COUNT(setting, default_value, least, INT32_MAX, text)
 #define KAFKA_LONG(setting, default_value, least, text)                                            \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_COUNT, .standard = {default_value, default_value},    \
-        .minimum = least, .maximum = KAFKA_UNLIMITED, .summary = text                              \
-    }
-#define KAFKA_FLAG(setting, default_value, text)                                                   \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_BOOL, .standard = {default_value, default_value},     \
-        .maximum = 1, .summary = text                                                              \
-    }
-#define KAFKA_SERVERS(setting, text)                                                               \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1},                          \
-        .protocol = &kafka_protocol, .summary = text                                               \
-    }
+    NODE_COUNT(setting, default_value, least, KAFKA_UNLIMITED, text)
+#define KAFKA_SERVERS(setting, text) NODE_GROUP(setting, 0, &kafka_protocol, text)
 
-#define KAFKA_OPTIONAL_SERVERS(setting, text)                                                      \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = -1,           \
-        .protocol = &kafka_protocol, .summary = text                                               \
-    }
-#define KAFKA_TEXT(setting, text)                                                                  \
-    {                                                                                              \
-        .name = setting, .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1,            \
-        .summary = text                                                                            \
-    }
+#define KAFKA_OPTIONAL_SERVERS(setting, text) NODE_GROUP(setting, -1, &kafka_protocol, text)
 
 /* A setting in milliseconds, as nanoseconds. */
 static inline uint64_t kafka_ms(const struct sim_env *env, uint32_t setting)
