@@ -22,41 +22,23 @@
 
 static void on_message(struct raft *r, struct sim_env *env, const struct sim_event *event)
 {
-    if (raft_place(r, event->from) == r->member_count || event->from == r->self) {
-        return;
-    }
-    switch (event->message_kind) {
-    case RAFT_APPEND_ENTRIES:
-        raft_on_append(r, env, event);
-        break;
-    case RAFT_APPEND_ENTRIES_REPLY:
-        raft_on_append_reply(r, env, event);
-        break;
-    case RAFT_PRE_VOTE:
-    case RAFT_REQUEST_VOTE:
-        raft_on_vote_request(r, env, event);
-        break;
-    case RAFT_PRE_VOTE_REPLY:
-    case RAFT_REQUEST_VOTE_REPLY:
-        raft_on_vote_reply(r, env, event);
-        break;
-    case RAFT_TIMEOUT_NOW:
-        raft_on_timeout_now(r, env, event);
-        break;
-    case RAFT_INSTALL_SNAPSHOT:
-        raft_on_install_snapshot(r, env, event);
-        break;
-    case RAFT_INSTALL_SNAPSHOT_REPLY:
-        raft_on_install_reply(r, env, event);
-        break;
-    case RAFT_HEARTBEAT:
-        raft_on_heartbeat(r, env, event);
-        break;
-    case RAFT_HEARTBEAT_REPLY:
-        raft_on_heartbeat_reply(r, env, event);
-        break;
-    default:
-        break;
+    static raft_receiver_fn *const receivers[RAFT_MESSAGE_COUNT] = {
+        [RAFT_APPEND_ENTRIES] = raft_on_append,
+        [RAFT_APPEND_ENTRIES_REPLY] = raft_on_append_reply,
+        [RAFT_PRE_VOTE] = raft_on_pre_vote,
+        [RAFT_PRE_VOTE_REPLY] = raft_on_pre_vote_reply,
+        [RAFT_REQUEST_VOTE] = raft_on_vote_request,
+        [RAFT_REQUEST_VOTE_REPLY] = raft_on_vote_reply,
+        [RAFT_TIMEOUT_NOW] = raft_on_timeout_now,
+        [RAFT_INSTALL_SNAPSHOT] = raft_on_install_snapshot,
+        [RAFT_INSTALL_SNAPSHOT_REPLY] = raft_on_install_reply,
+        [RAFT_HEARTBEAT] = raft_on_heartbeat,
+        [RAFT_HEARTBEAT_REPLY] = raft_on_heartbeat_reply,
+    };
+    struct raft_message message;
+    if (raft_place(r, event->from) < r->member_count && event->from != r->self &&
+        raft_receive(r, event, &message)) {
+        receivers[event->message_kind](r, env, event->from, &message);
     }
 }
 

@@ -116,30 +116,27 @@ static void reject(struct raft *r, struct sim_env *env, uint32_t to,
     raft_send(env, to, RAFT_APPEND_ENTRIES_REPLY, &reply);
 }
 
-void raft_on_append(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_append(struct raft *r, struct sim_env *env, uint32_t from,
+                    const struct raft_message *append)
 {
-    struct raft_message append;
-    if (!raft_receive(r, event, &append)) {
+    if (append->term < r->term) {
+        const struct raft_message reply = {.term = r->term, .a = append->a};
+        raft_send(env, from, RAFT_APPEND_ENTRIES_REPLY, &reply);
         return;
     }
-    if (append.term < r->term) {
-        const struct raft_message reply = {.term = r->term, .a = append.a};
-        raft_send(env, event->from, RAFT_APPEND_ENTRIES_REPLY, &reply);
+    if (!raft_hear_leader(r, env, from, append->term)) {
         return;
     }
-    if (!raft_hear_leader(r, env, event->from, append.term)) {
-        return;
-    }
-    if (!raft_matches(r, append.a, append.b)) {
-        if (append.a <= r->log.last || !raft_reorder_keep(r, env, &append)) {
-            reject(r, env, event->from, &append);
+    if (!raft_matches(r, append->a, append->b)) {
+        if (append->a <= r->log.last || !raft_reorder_keep(r, env, append)) {
+            reject(r, env, from, append);
         }
         return;
     }
-    if (!append_new(r, env, &append)) {
+    if (!append_new(r, env, append)) {
         return;
     }
-    uint64_t checked = append.a + append.flags;
+    uint64_t checked = append->a + append->flags;
     if (SIM_UNLIKELY(r->early_term == r->term) && checked == r->log.last) {
         if (!raft_reorder_take(r, env)) {
             return;
@@ -151,6 +148,6 @@ void raft_on_append(struct raft *r, struct sim_env *env, const struct sim_event 
     }
     /* Only up to the entries that this leader has checked: later ones may conflict (3.5). */
     const uint64_t bound = raft_has_bug(r, RAFT_R26) ? r->log.last : checked;
-    raft_commit_to(r, env, append.c < bound ? append.c : bound);
-    r->due |= append.flags == 0 || checked <= ackable(r) ? RAFT_DUE_ANSWER : RAFT_DUE_ACK;
+    raft_commit_to(r, env, append->c < bound ? append->c : bound);
+    r->due |= append->flags == 0 || checked <= ackable(r) ? RAFT_DUE_ANSWER : RAFT_DUE_ACK;
 }

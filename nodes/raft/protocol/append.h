@@ -2,11 +2,12 @@
 #ifndef NODES_RAFT_APPEND_H
 #define NODES_RAFT_APPEND_H
 
+#include "nodes/raft/state/message.h"
 #include "nodes/raft/state/state.h"
 
 /* Does the log agree with a leader's that has this term at this index? */
 bool raft_matches(const struct raft *r, uint64_t prev_index, uint64_t prev_term);
-void raft_on_append(struct raft *r, struct sim_env *env, const struct sim_event *event);
+raft_receiver_fn raft_on_append;
 /* Acknowledge the entries that are verified and durable; clears answers that are no longer due. */
 void raft_acknowledge(struct raft *r, struct sim_env *env);
 /* The log up to `index` equals that of this term's leader: acknowledge it, now or when it is

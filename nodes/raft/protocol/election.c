@@ -186,8 +186,8 @@ static bool hears_leader(const struct raft *r, const struct sim_env *env)
            sim_monotonic_ns(env) - r->leader_heard_ns < r->config.election_low_ns;
 }
 
-static void answer_pre_vote(struct raft *r, struct sim_env *env, uint32_t from,
-                            const struct raft_message *request)
+void raft_on_pre_vote(struct raft *r, struct sim_env *env, uint32_t from,
+                      const struct raft_message *request)
 {
     const bool granted = request->term > r->term && is_up_to_date(r, request) &&
                          !hears_leader(r, env) && !raft_has_promised(r, env);
@@ -213,40 +213,33 @@ static bool is_promised(const struct raft *r, uint32_t candidate)
     return r->vote != SIM_NOBODY && r->vote != candidate;
 }
 
-void raft_on_vote_request(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_vote_request(struct raft *r, struct sim_env *env, uint32_t from,
+                          const struct raft_message *request)
 {
-    struct raft_message request;
-    if (!raft_receive(r, event, &request)) {
+    const bool transfer = request->flags & RAFT_FLAG_TRANSFER;
+    if (request->term >= r->term && !transfer && raft_has_promised(r, env)) {
         return;
     }
-    if (event->message_kind == RAFT_PRE_VOTE) {
-        answer_pre_vote(r, env, event->from, &request);
-        return;
-    }
-    const bool transfer = request.flags & RAFT_FLAG_TRANSFER;
-    if (request.term >= r->term && !transfer && raft_has_promised(r, env)) {
-        return;
-    }
-    if (request.term > r->term) {
+    if (request->term > r->term) {
         if (r->config.check_quorum && !transfer && hears_leader(r, env) &&
             !raft_has_bug(r, RAFT_R04)) {
             return; /* Not even its term counts (4.2.3). */
         }
         if (raft_has_bug(r, RAFT_R39) && r->role == SIM_ROLE_LEADER) {
-            raft_enter_term(r, env, request.term,
+            raft_enter_term(r, env, request->term,
                             SIM_NOBODY); /* The role follows with a heartbeat. */
         } else {
-            raft_become_follower(r, env, request.term, SIM_NOBODY);
+            raft_become_follower(r, env, request->term, SIM_NOBODY);
         }
     }
-    if (request.term < r->term || r->role != SIM_ROLE_FOLLOWER || !is_up_to_date(r, &request) ||
-        is_promised(r, event->from)) {
+    if (request->term < r->term || r->role != SIM_ROLE_FOLLOWER || !is_up_to_date(r, request) ||
+        is_promised(r, from)) {
         const struct raft_message reply = {.term = r->term};
-        raft_send(env, event->from, RAFT_REQUEST_VOTE_REPLY, &reply);
+        raft_send(env, from, RAFT_REQUEST_VOTE_REPLY, &reply);
         return;
     }
-    if (r->vote != event->from) {
-        r->vote = event->from;
+    if (r->vote != from) {
+        r->vote = from;
         raft_hard_changed(r);
     }
     r->election_base_ns = sim_monotonic_ns(env);
@@ -254,31 +247,39 @@ void raft_on_vote_request(struct raft *r, struct sim_env *env, const struct sim_
     r->due |= RAFT_DUE_VOTE;
 }
 
-void raft_on_vote_reply(struct raft *r, struct sim_env *env, const struct sim_event *event)
+static void count_vote(struct raft *r, struct sim_env *env, uint32_t from,
+                       const struct raft_message *reply, bool pre)
 {
-    struct raft_message reply;
-    if (!raft_receive(r, event, &reply)) {
-        return;
-    }
-    const bool pre = event->message_kind == RAFT_PRE_VOTE_REPLY;
-    const bool granted = reply.flags & RAFT_FLAG_GRANTED;
+    const bool granted = reply->flags & RAFT_FLAG_GRANTED;
     /* A granted pre-vote has a term that no node may have entered yet. */
-    if (reply.term > r->term && !(pre && granted)) {
-        raft_become_follower(r, env, reply.term, SIM_NOBODY);
+    if (reply->term > r->term && !(pre && granted)) {
+        raft_become_follower(r, env, reply->term, SIM_NOBODY);
         return;
     }
-    const uint32_t place = raft_place(r, event->from);
+    const uint32_t place = raft_place(r, from);
     if (!granted) {
         return;
     }
     if (pre && !(raft_has_bug(r, RAFT_R30) && r->role == SIM_ROLE_CANDIDATE)) {
-        if (r->pre_candidate && reply.term == r->term + 1 && wins_with(r, place)) {
+        if (r->pre_candidate && reply->term == r->term + 1 && wins_with(r, place)) {
             start_election(r, env, false);
         }
-    } else if (r->role == SIM_ROLE_CANDIDATE && reply.term == r->term &&
+    } else if (r->role == SIM_ROLE_CANDIDATE && reply->term == r->term &&
                !(r->due & RAFT_DUE_CAMPAIGN) && wins_with(r, place)) {
         raft_become_leader(r, env);
     }
+}
+
+void raft_on_pre_vote_reply(struct raft *r, struct sim_env *env, uint32_t from,
+                            const struct raft_message *reply)
+{
+    count_vote(r, env, from, reply, true);
+}
+
+void raft_on_vote_reply(struct raft *r, struct sim_env *env, uint32_t from,
+                        const struct raft_message *reply)
+{
+    count_vote(r, env, from, reply, false);
 }
 
 /* Has the leader appended entries since it told us to campaign? Then it has given up the transfer,
@@ -291,18 +292,17 @@ static bool is_late(const struct raft *r, const struct raft_message *timeout_now
 
 /* The leader hands over (3.10): campaign at once, whatever PreVote or other voters' timers
  * say. Only the leader of the latest term known may ask. */
-void raft_on_timeout_now(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_timeout_now(struct raft *r, struct sim_env *env, uint32_t from,
+                         const struct raft_message *message)
 {
-    struct raft_message message;
-    if (!raft_receive(r, event, &message) || message.term < r->term ||
-        r->role != SIM_ROLE_FOLLOWER || raft_snapshot_installing(r) || !raft_may_campaign(r) ||
-        is_late(r, &message)) {
+    if (message->term < r->term || r->role != SIM_ROLE_FOLLOWER || raft_snapshot_installing(r) ||
+        !raft_may_campaign(r) || is_late(r, message)) {
         return;
     }
-    if (message.term > r->term) {
-        raft_become_follower(r, env, message.term, event->from);
+    if (message->term > r->term) {
+        raft_become_follower(r, env, message->term, from);
     }
-    if (r->leader == event->from) {
+    if (r->leader == from) {
         start_election(r, env, true);
     }
 }

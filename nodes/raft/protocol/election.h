@@ -2,6 +2,7 @@
 #ifndef NODES_RAFT_ELECTION_H
 #define NODES_RAFT_ELECTION_H
 
+#include "nodes/raft/state/message.h"
 #include "nodes/raft/state/state.h"
 
 void raft_on_election_timer(struct raft *r, struct sim_env *env);
@@ -9,8 +10,10 @@ void raft_on_election_timer(struct raft *r, struct sim_env *env);
 void raft_campaign(struct raft *r, struct sim_env *env);
 /* The candidate's own vote is durable: count it and ask for the others. */
 void raft_solicit_votes(struct raft *r, struct sim_env *env);
-void raft_on_vote_request(struct raft *r, struct sim_env *env, const struct sim_event *event);
-void raft_on_vote_reply(struct raft *r, struct sim_env *env, const struct sim_event *event);
-void raft_on_timeout_now(struct raft *r, struct sim_env *env, const struct sim_event *event);
+raft_receiver_fn raft_on_pre_vote;
+raft_receiver_fn raft_on_pre_vote_reply;
+raft_receiver_fn raft_on_vote_request;
+raft_receiver_fn raft_on_vote_reply;
+raft_receiver_fn raft_on_timeout_now;
 
 #endif

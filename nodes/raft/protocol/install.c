@@ -29,11 +29,6 @@
 
 /* ---- The follower ----------------------------------------------------------------------- */
 
-static bool reserve(struct raft_snapshot *s, struct sim_env *env, uint32_t size_bytes)
-{
-    return size_bytes == 0 || node_grow(env, &s->bytes, &s->capacity_bytes, size_bytes - 1, 1);
-}
-
 /* The snapshot is complete: check it, and write it. */
 static void complete(struct raft *r, struct sim_env *env)
 {
@@ -60,7 +55,8 @@ static void receive_chunk(struct raft *r, struct sim_env *env, const struct raft
         (last && s->written != 0)) {
         return; /* Not the next chunk, or the disk is busy: it will come again. */
     }
-    if (!reserve(s, env, s->size_bytes + chunk->entries_bytes)) {
+    const uint32_t end = s->size_bytes + chunk->entries_bytes;
+    if (end > 0 && !node_grow(env, &s->bytes, &s->capacity_bytes, end - 1, 1)) {
         return;
     }
     if (chunk->entries_bytes > 0) {
@@ -72,36 +68,33 @@ static void receive_chunk(struct raft *r, struct sim_env *env, const struct raft
     }
 }
 
-void raft_on_install_snapshot(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_install_snapshot(struct raft *r, struct sim_env *env, uint32_t from,
+                              const struct raft_message *chunk)
 {
-    struct raft_message chunk;
-    if (!raft_receive(r, event, &chunk)) {
-        return;
-    }
     struct raft_message reply = {
-        .flags = chunk.flags & ~(uint32_t)RAFT_FLAG_LAST, .term = r->term, .a = chunk.a};
-    if (chunk.term < r->term) {
-        raft_send(env, event->from, RAFT_INSTALL_SNAPSHOT_REPLY, &reply);
+        .flags = chunk->flags & ~(uint32_t)RAFT_FLAG_LAST, .term = r->term, .a = chunk->a};
+    if (chunk->term < r->term) {
+        raft_send(env, from, RAFT_INSTALL_SNAPSHOT_REPLY, &reply);
         return;
     }
-    if (!raft_hear_leader(r, env, event->from, chunk.term)) {
+    if (!raft_hear_leader(r, env, from, chunk->term)) {
         return;
     }
-    if (chunk.a <= r->commit && !raft_has_bug(r, RAFT_R22)) {
+    if (chunk->a <= r->commit && !raft_has_bug(r, RAFT_R22)) {
         /* We have all of that, unless a lost disk let two leaders commit different entries. An
          * answer would then start the same exchange again at once. */
-        if (raft_matches(r, chunk.a, chunk.b) || raft_has_bug(r, RAFT_R20)) {
-            raft_verify_to(r, chunk.a);
+        if (raft_matches(r, chunk->a, chunk->b) || raft_has_bug(r, RAFT_R20)) {
+            raft_verify_to(r, chunk->a);
         }
         return;
     }
     if (!raft_snapshot_installing(r)) {
-        receive_chunk(r, env, &chunk);
+        receive_chunk(r, env, chunk);
     }
     if (!r->halted) {
         reply.term = r->term;
-        reply.b = r->snapshot.incoming == chunk.a ? r->snapshot.size_bytes : 0;
-        raft_send(env, event->from, RAFT_INSTALL_SNAPSHOT_REPLY, &reply);
+        reply.b = r->snapshot.incoming == chunk->a ? r->snapshot.size_bytes : 0;
+        raft_send(env, from, RAFT_INSTALL_SNAPSHOT_REPLY, &reply);
     }
 }
 
@@ -169,11 +162,11 @@ void raft_install_ask(struct raft *r, struct sim_env *env, uint32_t place)
     send_bytes(r, env, place, 0);
 }
 
-void raft_on_install_reply(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_install_reply(struct raft *r, struct sim_env *env, uint32_t from,
+                           const struct raft_message *reply)
 {
-    struct raft_message reply;
-    uint32_t place;
-    if (!raft_hear_peer(r, env, event, &reply, &place)) {
+    const uint32_t place = raft_place(r, from);
+    if (!raft_hear_peer(r, env, place, reply->term)) {
         return;
     }
     struct raft_peer *peer = &r->peers[place];
@@ -184,10 +177,10 @@ void raft_on_install_reply(struct raft *r, struct sim_env *env, const struct sim
     sim_observe(env, SIM_NOBODY,
                 &(struct raft_transfer){place, r->term, peer->snapshot, peer->match,
                                         r->config.election_high_ns});
-    const bool lost = reply.flags >> RAFT_NUMBER_SHIFT > peer->chunk_number;
-    if (peer->snapshot != 0 && peer->snapshot == reply.a && reply.b <= UINT32_MAX &&
-        (reply.b > peer->offset_bytes || lost)) {
-        peer->offset_bytes = (uint32_t)reply.b;
+    const bool lost = reply->flags >> RAFT_NUMBER_SHIFT > peer->chunk_number;
+    if (peer->snapshot != 0 && peer->snapshot == reply->a && reply->b <= UINT32_MAX &&
+        (reply->b > peer->offset_bytes || lost)) {
+        peer->offset_bytes = (uint32_t)reply->b;
         if (!lost) {
             peer->chunk_bytes = next_chunk_bytes(r, peer->chunk_bytes, silent_ns);
         }

@@ -110,35 +110,31 @@ static uint64_t promise(struct raft *r, const struct sim_env *env)
     return durable ? length_ns : 0;
 }
 
-void raft_on_heartbeat(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_heartbeat(struct raft *r, struct sim_env *env, uint32_t from,
+                       const struct raft_message *heartbeat)
 {
-    struct raft_message heartbeat;
-    if (!raft_receive(r, event, &heartbeat)) {
-        return;
-    }
     struct raft_message reply = {.term = r->term};
-    if (heartbeat.term >= r->term) {
-        if (!raft_hear_leader(r, env, event->from, heartbeat.term)) {
+    if (heartbeat->term >= r->term) {
+        if (!raft_hear_leader(r, env, from, heartbeat->term)) {
             return;
         }
-        reply = (struct raft_message){.term = r->term, .a = heartbeat.a, .b = promise(r, env)};
+        reply = (struct raft_message){.term = r->term, .a = heartbeat->a, .b = promise(r, env)};
     }
-    raft_send(env, event->from, RAFT_HEARTBEAT_REPLY, &reply);
+    raft_send(env, from, RAFT_HEARTBEAT_REPLY, &reply);
 }
 
-void raft_on_heartbeat_reply(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_heartbeat_reply(struct raft *r, struct sim_env *env, uint32_t from,
+                             const struct raft_message *reply)
 {
-    struct raft_message reply;
-    if (!raft_receive(r, event, &reply) || !raft_hear_answer(r, env, reply.term) ||
-        reply.a > r->reads.round) {
+    if (!raft_hear_answer(r, env, reply->term) || reply->a > r->reads.round) {
         return;
     }
-    struct raft_peer *peer = &r->peers[raft_place(r, event->from)];
+    struct raft_peer *peer = &r->peers[raft_place(r, from)];
     peer->active = true;
-    const uint64_t round = raft_has_bug(r, RAFT_R13) ? r->reads.round : reply.a;
+    const uint64_t round = raft_has_bug(r, RAFT_R13) ? r->reads.round : reply->a;
     if (round > peer->round) {
         peer->round = round;
-        peer->promise_ns = reply.b;
+        peer->promise_ns = reply->b;
         count_answers(r);
     }
 }

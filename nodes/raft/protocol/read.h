@@ -2,6 +2,7 @@
 #ifndef NODES_RAFT_READ_H
 #define NODES_RAFT_READ_H
 
+#include "nodes/raft/state/message.h"
 #include "nodes/raft/state/state.h"
 
 /* If an operation is a read that needs no log entry, answer it now or later. False if it needs
@@ -16,7 +17,7 @@ void raft_reads_deposed(struct raft *r, struct sim_env *env, uint32_t leader);
 void raft_reads_heartbeat(struct raft *r, struct sim_env *env);
 /* Is this voter bound by a promise to vote for no other leader? */
 bool raft_has_promised(const struct raft *r, const struct sim_env *env);
-void raft_on_heartbeat(struct raft *r, struct sim_env *env, const struct sim_event *event);
-void raft_on_heartbeat_reply(struct raft *r, struct sim_env *env, const struct sim_event *event);
+raft_receiver_fn raft_on_heartbeat;
+raft_receiver_fn raft_on_heartbeat_reply;
 
 #endif

@@ -332,22 +332,22 @@ static void acknowledged(struct raft *r, struct sim_env *env, uint32_t place, ui
     }
 }
 
-void raft_on_append_reply(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_on_append_reply(struct raft *r, struct sim_env *env, uint32_t from,
+                          const struct raft_message *reply)
 {
-    struct raft_message reply;
-    uint32_t place;
-    if (!raft_hear_peer(r, env, event, &reply, &place)) {
+    const uint32_t place = raft_place(r, from);
+    if (!raft_hear_peer(r, env, place, reply->term)) {
         return;
     }
     if (SIM_UNLIKELY(!r->peers[place].member)) {
         return; /* It was removed. */
     }
-    if (reply.flags & RAFT_FLAG_MATCHED) {
-        if (reply.b >= r->peers[place].timed) {
+    if (reply->flags & RAFT_FLAG_MATCHED) {
+        if (reply->b >= r->peers[place].timed) {
             r->peers[place].timed = 0;
         }
-        acknowledged(r, env, place, reply.a < r->log.last ? reply.a : r->log.last);
+        acknowledged(r, env, place, reply->a < r->log.last ? reply->a : r->log.last);
     } else {
-        back_up(r, env, place, reply.a, reply.b);
+        back_up(r, env, place, reply->a, reply->b);
     }
 }

@@ -2,6 +2,7 @@
 #ifndef NODES_RAFT_REPLICATION_H
 #define NODES_RAFT_REPLICATION_H
 
+#include "nodes/raft/state/message.h"
 #include "nodes/raft/state/state.h"
 
 /* Append an empty entry, not sent yet; false if the node has halted. */
@@ -18,7 +19,7 @@ void raft_replicate(struct raft *r, struct sim_env *env);
 void raft_batch_add(struct raft *r, struct sim_env *env);
 /* Send all waiting entries. */
 void raft_batch_end(struct raft *r, struct sim_env *env);
-void raft_on_append_reply(struct raft *r, struct sim_env *env, const struct sim_event *event);
+raft_receiver_fn raft_on_append_reply;
 /* A leader commits what a majority holds durably. */
 void raft_advance_commit(struct raft *r, struct sim_env *env);
 /* Tell the target of a transfer to campaign, if it has the whole log (3.10). */

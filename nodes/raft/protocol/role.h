@@ -17,11 +17,10 @@ void raft_become_candidate(struct raft *r, struct sim_env *env, bool transfer);
 void raft_become_leader(struct raft *r, struct sim_env *env);
 /* Process the term of an answer. False if this node is not the leader of that term. */
 SIM_NODISCARD bool raft_hear_answer(struct raft *r, struct sim_env *env, uint64_t term);
-/* The answer to append_entries or install_snapshot: decode it into `reply`, and note that the peer
- * at `place` has answered. False as for raft_hear_answer(), or if it is malformed or corrupt. */
-SIM_NODISCARD bool raft_hear_peer(struct raft *r, struct sim_env *env,
-                                  const struct sim_event *event, struct raft_message *reply,
-                                  uint32_t *place);
+/* The same for an answer to append_entries or install_snapshot; notes that the peer at `place` has
+ * answered. */
+SIM_NODISCARD bool raft_hear_peer(struct raft *r, struct sim_env *env, uint32_t place,
+                                  uint64_t term);
 /* Process a message from the leader of `term`: follow it. False if the term is older than ours. */
 SIM_NODISCARD bool raft_hear_leader(struct raft *r, struct sim_env *env, uint32_t leader,
                                     uint64_t term);

@@ -55,6 +55,9 @@ uint32_t raft_encode_append(const struct raft *r, uint64_t prev_index, uint32_t 
 /* False if it is malformed or, with the setting `checksum`, corrupt. */
 bool raft_receive(const struct raft *r, const struct sim_event *event,
                   struct raft_message *message);
+/* Handles a message of another member, which raft_receive() has accepted. */
+typedef void raft_receiver_fn(struct raft *r, struct sim_env *env, uint32_t from,
+                              const struct raft_message *message);
 /* Read entry `i` of a received append_entries. */
 bool raft_decode_entry(struct raft_entry *entry, const uint8_t *entries, uint32_t i);
 /* `message` of struct sim_drawing. */
