@@ -45,11 +45,6 @@ static void tick(struct chain *c)
     sim_timer_set(s->env, CHAIN_TIMER_TICK, store_duration_ns(s, PAXOS_HEARTBEAT_INTERVAL));
 }
 
-static void init(void *state)
-{
-    chain_master_init(state);
-}
-
 static void message(void *state, struct store_packet *m)
 {
     if (m->kind < PAXOS_MESSAGE_COUNT) {
@@ -107,7 +102,8 @@ static uint32_t position_of(const struct chain *c)
 
 static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, message, other};
+    static const struct store_handlers handlers = {chain_master_init, replay, start, message,
+                                                   other};
     struct chain *c = state;
     store_event(c, env, event, &handlers);
     if (c->paxos.store.started) {

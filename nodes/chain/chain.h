@@ -70,7 +70,7 @@ static inline uint32_t chain_member(uint64_t order, uint32_t i)
 
 /* ---- master.c ---- */
 
-void chain_master_init(struct chain *c);
+void chain_master_init(void *state);
 /* The master replaces the chain if needed, and the tail renews its lease. */
 void chain_master_tick(struct chain *c);
 /* Adopt the master's chain if it is newer. */

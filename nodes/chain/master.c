@@ -73,8 +73,7 @@ void chain_follow_master(struct chain *c)
     /* The chain may continue without the uncommitted updates of a removed node. */
     const uint64_t kept = c->removed_epoch > c->config.epoch ? c->committed : c->length;
     chain_adopt(c, c->decided, kept);
-    store_begin(s, CHAIN_ADOPTED);
-    store_put_words(s, (const uint64_t[]){c->config.epoch, c->config.order, kept}, 3);
+    STORE_PACKET(s, CHAIN_ADOPTED, c->config.epoch, c->config.order, kept);
     store_append(s);
     sim_log_moved(s->env, CHAIN_LOG);
 }
@@ -107,8 +106,9 @@ static void apply(void *state, const struct sim_operation *operation)
     }
 }
 
-void chain_master_init(struct chain *c)
+void chain_master_init(void *state)
 {
+    struct chain *c = state;
     paxos_init(&c->paxos, apply);
     c->paxos.announces = true;
     c->complete = (1U << c->paxos.store.size) - 1;

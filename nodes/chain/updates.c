@@ -10,9 +10,7 @@ static struct sim_operation *update_at(const struct chain *c, uint64_t index)
 
 static void compose(struct chain *c, uint32_t kind, uint64_t position)
 {
-    store_begin(&c->paxos.store, kind);
-    store_put(&c->paxos.store, c->config.epoch);
-    store_put(&c->paxos.store, position);
+    STORE_PACKET(&c->paxos.store, kind, c->config.epoch, position);
 }
 
 static void compose_updates(struct chain *c, uint64_t begin, uint64_t end)

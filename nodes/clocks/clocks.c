@@ -107,8 +107,7 @@ static void announce(struct clocks *c, uint32_t to)
 {
     struct store *s = &c->store;
     const bool awaits = sim_setting(s->env, CLOCKS_AWAIT_OFFSET);
-    store_begin(s, APPEND);
-    store_put(s, c->events);
+    STORE_PACKET(s, APPEND, c->events);
     if (to != s->self && awaits) {
         store_put(s, to);
         put_stamps(c);

@@ -81,7 +81,7 @@ static void save(struct shop *shop, const struct shop_order *order)
         row.awaited &= ~SHOP_KAFKA;
     }
     if (setting(shop, SHOP_LOG) || order->stage == SHOP_CONFIRMED) {
-        store_save_row(&shop->store, &shop->orders, 0, &row);
+        store_save_row(&shop->store, 0, &row);
     }
 }
 

@@ -152,13 +152,9 @@ static void other(void *state, const struct sim_event *event)
 static void init(void *state)
 {
     struct shop *shop = state;
+    shop->store.tables = &shop->orders;
     shop->store.protocol = &warehouse_protocol;
     shop->orders = STORE_TABLE(struct shop_order);
-}
-
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, &((struct shop *)state)->orders, record);
 }
 
 static void start(void *state)
@@ -172,7 +168,7 @@ static void start(void *state)
 
 static void shop_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, receive, other};
+    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
     store_event(state, env, event, &handlers);
 }
 

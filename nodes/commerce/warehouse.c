@@ -68,8 +68,8 @@ static struct shelf *shelf_of(struct warehouse *w, const struct warehouse_reserv
 static void save(struct warehouse *w, const struct warehouse_reservation *r)
 {
     store_begin(&w->store, 0);
-    store_put_row(&w->store, w->tables, RESERVATIONS, r);
-    store_put_row(&w->store, w->tables, SHELVES, shelf_of(w, r));
+    store_put_row(&w->store, RESERVATIONS, r);
+    store_put_row(&w->store, SHELVES, shelf_of(w, r));
     store_append(&w->store);
 }
 
@@ -186,8 +186,9 @@ static void decide(struct warehouse *w, struct warehouse_reservation *r, bool co
 }
 
 /* The termination protocol of two-phase commit (Bernstein, Hadzilacos and Goodman 1987, 7.4). */
-static void watch_locks(struct warehouse *w)
+static void watch_locks(void *state)
 {
+    struct warehouse *w = state;
     struct store *s = &w->store;
     const uint64_t patience_ns = (uint64_t)sim_setting(s->env, PATIENCE);
     const struct shelf *shelf;
@@ -251,25 +252,17 @@ static void other(void *state, const struct sim_event *event)
 static void init(void *state)
 {
     struct warehouse *w = state;
+    w->store.tables = w->tables;
     w->store.protocol = &warehouse_protocol;
     w->tables[RESERVATIONS] = STORE_TABLE(struct warehouse_reservation);
     w->tables[SHELVES] = STORE_TABLE(struct shelf);
     w->draws = STORE_TABLE(struct draw);
 }
 
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, ((struct warehouse *)state)->tables, record);
-}
-
-static void start(void *state)
-{
-    watch_locks(state);
-}
-
 static void warehouse_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, receive, other};
+    static const struct store_handlers handlers = {init, store_replay_rows, watch_locks, receive,
+                                                   other};
     store_event(state, env, event, &handlers);
 }
 

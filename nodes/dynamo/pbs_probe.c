@@ -23,8 +23,7 @@ static uint32_t random_writer(const struct store *s)
 
 static void send_step(struct store *s, uint32_t to, enum step step, uint64_t trial)
 {
-    store_begin(s, DYNAMO_TRIAL);
-    store_put_words(s, (const uint64_t[]){step, trial}, 2);
+    STORE_PACKET(s, DYNAMO_TRIAL, step, trial);
     store_send(s, to);
 }
 

@@ -4,8 +4,7 @@
 void dynamo_push(struct dynamo *d, uint32_t kind, uint32_t replica, uint64_t key,
                  const struct dynamo_object *object)
 {
-    store_begin(&d->store, kind);
-    store_put(&d->store, key);
+    STORE_PACKET(&d->store, kind, key);
     dynamo_put_object(d, object);
     store_send(&d->store, d->first + replica);
 }
@@ -16,8 +15,7 @@ void dynamo_on_push(struct dynamo *d, struct store_packet *message)
     const struct dynamo_object *object = dynamo_take_object(d, message);
     dynamo_store(d, key, object, 0);
     if (message->kind == DYNAMO_HANDOFF) {
-        store_begin(&d->store, DYNAMO_HANDOFF_RESULT);
-        store_put_words(&d->store, (const uint64_t[]){key, dynamo_digest(object)}, 2);
+        STORE_PACKET(&d->store, DYNAMO_HANDOFF_RESULT, key, dynamo_digest(object));
         store_send_durable(&d->store, message->from);
     }
 }
@@ -132,8 +130,7 @@ void dynamo_on_tree(struct dynamo *d, struct store_packet *message)
         if (depth + 1 < LEAF_DEPTH) {
             send_tree(d, message->from, depth + 1, child);
         } else {
-            store_begin(&d->store, DYNAMO_PULL);
-            store_put(&d->store, child);
+            STORE_PACKET(&d->store, DYNAMO_PULL, child);
             store_send(&d->store, message->from);
             send_leaf(d, message->from, child);
         }

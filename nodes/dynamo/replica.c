@@ -100,8 +100,7 @@ static void save(struct dynamo *d, struct dynamo_slot *slot, uint32_t owed)
     }
     sim_publish(s->env, DYNAMO_FACT_HINTS, d->hint_count);
     if (dynamo_setting(d, DYNAMO_FSYNC) != DYNAMO_IN_MEMORY) {
-        store_begin(s, DYNAMO_PUT);
-        store_put_words(s, (const uint64_t[]){slot->key, owed}, 2);
+        STORE_PACKET(s, DYNAMO_PUT, slot->key, owed);
         dynamo_put_object(d, dynamo_in(&slot->object));
         store_append(s);
         slot->record = s->appended;
@@ -202,8 +201,7 @@ void dynamo_on_put(struct dynamo *d, struct store_packet *message)
         sim_tell(d->store.env, DYNAMO_PUT_ARRIVED, &key, 1);
     }
     dynamo_store(d, key, dynamo_take_object(d, message), owed);
-    store_begin(&d->store, DYNAMO_PUT_RESULT);
-    store_put(&d->store, request);
+    STORE_PACKET(&d->store, DYNAMO_PUT_RESULT, request);
     send_result(d, message->from, key);
 }
 
@@ -214,8 +212,7 @@ void dynamo_on_get(struct dynamo *d, struct store_packet *message)
     if (message->from >= d->size) {
         sim_tell(d->store.env, DYNAMO_GET_ARRIVED, &key, 1);
     }
-    store_begin(&d->store, DYNAMO_GET_RESULT);
-    store_put(&d->store, request);
+    STORE_PACKET(&d->store, DYNAMO_GET_RESULT, request);
     dynamo_put_object(d, dynamo_find(&d->data, key));
     send_result(d, message->from, key);
 }

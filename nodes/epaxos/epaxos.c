@@ -97,8 +97,7 @@ static uint32_t fast_quorum(const struct epaxos *e)
 static void tick(struct epaxos *e)
 {
     struct store *s = &e->store;
-    store_begin(s, EPAXOS_BEACON);
-    store_put(s, sim_monotonic_ns(s->env));
+    STORE_PACKET(s, EPAXOS_BEACON, sim_monotonic_ns(s->env));
     store_put_words(s, e->committed, s->size);
     store_send(s, STORE_PEERS);
     epaxos_recover_overdue(e);

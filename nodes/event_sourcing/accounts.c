@@ -86,7 +86,7 @@ static void save_snapshot(struct accounts *a, uint64_t stream, const struct es_a
         *snapshot =
             (struct snapshot){stream, (uint64_t)sim_setting(s->env, ES_CODE), account->version,
                               account->balance * (uint64_t)snapshot_unit(s->env)};
-        store_save_row(s, &a->snapshots, 0, snapshot);
+        store_save_row(s, 0, snapshot);
     }
 }
 
@@ -192,13 +192,9 @@ static void serve(void *state, const struct sim_event *event)
 static void init(void *state)
 {
     struct accounts *a = state;
+    a->store.tables = &a->snapshots;
     a->store.protocol = &es_protocol;
     a->snapshots = STORE_TABLE(struct snapshot);
-}
-
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, &((struct accounts *)state)->snapshots, record);
 }
 
 static void start(void *state)
@@ -208,7 +204,7 @@ static void start(void *state)
 
 static void accounts_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, receive, serve};
+    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, serve};
     store_event(state, env, event, &handlers);
 }
 

@@ -145,7 +145,7 @@ static const struct stored *commit(struct event_store *es, uint64_t event, uint6
         row->time_ns =
             sim_setting(s->env, MONOTONIC_TIME) ? store_max(time_ns, es->time_ns) : time_ns;
         if (!has_kafka(es)) {
-            store_save_row(s, &es->log, 0, row);
+            store_save_row(s, 0, row);
         }
         index_event(es, row);
     }
@@ -318,15 +318,11 @@ static void other(void *state, const struct sim_event *event)
 static void init(void *state)
 {
     struct event_store *es = state;
+    es->store.tables = &es->log;
     es->store.protocol = &es_protocol;
     es->log = STORE_TABLE(struct stored);
     es->by_id = es->by_version = STORE_TABLE(struct index_row);
     es->timers = sim_timers(es->store.env, TRANSACTIONS_MAX);
-}
-
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, &((struct event_store *)state)->log, record);
 }
 
 static void start(void *state)
@@ -345,7 +341,7 @@ static void start(void *state)
 
 static void event_store_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, receive, other};
+    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
     store_event(state, env, event, &handlers);
 }
 

@@ -47,7 +47,7 @@ static void save_checkpoint(struct projection *p, uint64_t position)
 {
     struct projection_cursor cursor = p->cursor;
     cursor.position = store_max(cursor.position, position);
-    store_save_row(&p->store, p->tables, PROJECTION_CURSOR, &cursor);
+    store_save_row(&p->store, PROJECTION_CURSOR, &cursor);
 }
 
 /* ---- Rebuilds ---- */
@@ -122,12 +122,12 @@ static void apply(struct projection *p, uint64_t position, uint64_t event)
         (uint64_t[]){position, es_stream(event), row->account.version, row->account.count, replays},
         5);
     store_begin(s, 0);
-    store_put_row(s, p->tables, PROJECTION_ROWS, row);
+    store_put_row(s, PROJECTION_ROWS, row);
     if (gap) {
-        store_put_row(s, p->tables, PROJECTION_GAPS, gap);
+        store_put_row(s, PROJECTION_GAPS, gap);
     }
     if (sim_setting(s->env, PROJECTION_CHECKPOINT) == ATOMIC) {
-        store_put_row(s, p->tables, PROJECTION_CURSOR, &p->cursor);
+        store_put_row(s, PROJECTION_CURSOR, &p->cursor);
     }
     store_append(s);
     if (!replays || !sim_setting(s->env, PROJECTION_MUTE)) {
@@ -210,15 +210,11 @@ static void other(void *state, const struct sim_event *event)
 static void init(void *state)
 {
     struct projection *p = state;
+    p->store.tables = p->tables;
     p->store.protocol = &es_protocol;
     p->tables[PROJECTION_ROWS] = STORE_TABLE(struct row);
     p->tables[PROJECTION_CURSOR] = STORE_TABLE(struct projection_cursor);
     p->tables[PROJECTION_GAPS] = STORE_TABLE(struct projection_gap);
-}
-
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, ((struct projection *)state)->tables, record);
 }
 
 static void start(void *state)
@@ -236,7 +232,7 @@ static void start(void *state)
 
 static void projection_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, receive, other};
+    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
     store_event(state, env, event, &handlers);
 }
 

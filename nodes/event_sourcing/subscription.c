@@ -30,7 +30,7 @@ static void track_gap(struct projection *p, uint64_t position, uint64_t until_ns
     struct projection_gap *gap = store_row(&p->store, &p->tables[PROJECTION_GAPS], position);
     if (gap) {
         gap->until_ns = until_ns;
-        store_save_row(&p->store, p->tables, PROJECTION_GAPS, gap);
+        store_save_row(&p->store, PROJECTION_GAPS, gap);
     }
 }
 

@@ -32,11 +32,7 @@ static const struct sim_setting settings[SETTING_COUNT] = {
 
 static uint32_t place_of(const struct sim_env *env, uint32_t node)
 {
-    uint32_t place = 0;
-    while (place < sim_group_size(env) && sim_group_member(env, place) != node) {
-        place++;
-    }
-    return place;
+    return (uint32_t)store_min(node - sim_group_member(env, 0), sim_group_size(env));
 }
 
 static void announce(struct sim_env *env)

@@ -44,8 +44,7 @@ static bool admit(struct paxos *p, uint32_t from, uint64_t ballot)
 {
     paxos_raise(p, ballot);
     if (ballot < p->promised && from != p->store.self) {
-        store_begin(&p->store, PAXOS_REJECTED);
-        store_put(&p->store, p->promised);
+        STORE_PACKET(&p->store, PAXOS_REJECTED, p->promised);
         store_send(&p->store, from);
     }
     return ballot == p->promised;
@@ -63,9 +62,7 @@ void paxos_on_prepare(struct paxos *p, struct store_packet *m)
     if (m->from != s->self && !p->bugs[PAXOS_R52_PROMISE]) {
         store_append(s);
     }
-    store_begin(s, PAXOS_PROMISE);
-    store_put(s, ballot);
-    store_put(s, first);
+    STORE_PACKET(s, PAXOS_PROMISE, ballot, first);
     for (uint64_t slot = first; slot <= p->last; slot++) {
         store_put(s, paxos_slot(p, slot)->ballot);
         store_put_operation(s, &paxos_slot(p, slot)->operation);
@@ -97,8 +94,7 @@ void paxos_on_accept(struct paxos *p, struct store_packet *m)
         p->leader = m->from;
         paxos_become(p, SIM_ROLE_FOLLOWER);
     }
-    store_begin(s, PAXOS_ACCEPTED);
-    store_put_words(s, (const uint64_t[]){ballot, p->through, slot - 1}, 3);
+    STORE_PACKET(s, PAXOS_ACCEPTED, ballot, p->through, slot - 1);
     store_send_durable(s, m->from);
     /* A slot of an older ballot may hold a value other than the chosen one. */
     paxos_learn(p, store_min(chosen, p->through));

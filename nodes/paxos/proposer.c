@@ -23,8 +23,7 @@ void paxos_become(struct paxos *p, uint32_t role)
 
 static void compose_accept(struct paxos *p, uint64_t first, uint64_t last)
 {
-    store_begin(&p->store, PAXOS_ACCEPT);
-    store_put_words(&p->store, (const uint64_t[]){p->promised, p->chosen, first}, 3);
+    STORE_PACKET(&p->store, PAXOS_ACCEPT, p->promised, p->chosen, first);
     for (uint64_t slot = first; slot <= last; slot++) {
         store_put_operation(&p->store, &paxos_slot(p, slot)->operation);
     }
@@ -38,8 +37,7 @@ static void replicate(struct paxos *p, uint64_t first)
     store_send(s, STORE_PEERS);
     if (first <= p->last) {
         store_append(s);
-        store_begin(s, PAXOS_ACCEPTED);
-        store_put_words(s, (const uint64_t[]){p->promised, p->last, p->last}, 3);
+        STORE_PACKET(s, PAXOS_ACCEPTED, p->promised, p->last, p->last);
         store_send_durable(s, s->self);
     }
 }
@@ -106,9 +104,7 @@ void paxos_campaign(struct paxos *p)
     paxos_raise(p, (p->promised / STORE_NODES_MAX + 1) * STORE_NODES_MAX + s->self);
     paxos_become(p, SIM_ROLE_CANDIDATE);
     p->promises = 0;
-    store_begin(s, PAXOS_PREPARE);
-    store_put(s, p->promised);
-    store_put(s, p->chosen + 1);
+    STORE_PACKET(s, PAXOS_PREPARE, p->promised, p->chosen + 1);
     store_append(s);
     store_send_durable(s, s->self);
     store_send_durable(s, STORE_PEERS);

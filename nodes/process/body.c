@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "nodes/process/workloads.h"
+#include "sim/base/heap.h"
 
 /* ---- Numbers -------------------------------------------------------------------------------- */
 
@@ -150,6 +151,25 @@ cJSON *body_of_request(const struct sim_operation *operation)
 
 /* ---- Answers -------------------------------------------------------------------------------- */
 
+const char *body_result_field(uint32_t function)
+{
+    static const char *const fields[SIM_FUNCTIONS_MAX] = {
+        [SIM_READ] = "value",
+        [SIM_READ_LIST] = "txn",
+        [SIM_APPEND] = "txn",
+        [SIM_TXN] = "txn",
+        [WORKLOADS_ECHO] = "echo",
+        [WORKLOADS_GENERATE] = "id",
+        [WORKLOADS_READ_MESSAGES] = "messages",
+        [WORKLOADS_READ_SET] = "value",
+        [WORKLOADS_READ_COUNTER] = "value",
+        [WORKLOADS_SEND] = "offset",
+        [WORKLOADS_POLL] = "msgs",
+        [WORKLOADS_LIST_COMMITTED_OFFSETS] = "offsets",
+    };
+    return fields[function] ? fields[function] : "";
+}
+
 bool body_has_fitting_type(cJSON *request, const cJSON *reply)
 {
     const char *said = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "type"));
@@ -162,11 +182,8 @@ bool body_has_fitting_type(cJSON *request, const cJSON *reply)
 
 static void add_word(struct body_answer *answer, uint64_t word)
 {
-    if (answer->count == answer->capacity) {
-        answer->capacity = answer->capacity ? 2 * answer->capacity : 16;
-        answer->words = realloc(answer->words, answer->capacity * sizeof *answer->words);
-        assert(answer->words);
-    }
+    const bool room = sim_heap_room(&answer->words, answer->count, sizeof word);
+    assert(room);
     answer->words[answer->count++] = word;
 }
 

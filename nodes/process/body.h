@@ -17,6 +17,8 @@ bool body_integer(const cJSON *item, int64_t *value);
 
 /* The body of the request for an operation, without "msg_id"; release with cJSON_Delete(). */
 cJSON *body_of_request(const struct sim_operation *operation);
+/* The only field that an answer has besides its type and ids; "" if it has none. */
+const char *body_result_field(uint32_t function);
 
 /* Is a reply an error, or of the request's type with "_ok"? Releases the request. */
 bool body_has_fitting_type(cJSON *request, const cJSON *reply);
@@ -32,7 +34,6 @@ struct body_answer {
     enum sim_answer answer;
     uint64_t *words; /* As sim_reply_words() wants them; free(). */
     uint32_t count;
-    uint32_t capacity;
 };
 
 /* Add a word for a value: an integer from 0 to 2^63 - 1 as it is, 0 for null, and a hash for all

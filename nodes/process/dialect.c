@@ -80,35 +80,6 @@ void dialect_request(const struct sim_operation *operation, cJSON *body)
 
 /* ---- Answers -------------------------------------------------------------------------------- */
 
-/* The only field that an answer has besides its type and ids; "" if it has none. */
-static const char *result_field(uint32_t function)
-{
-    switch (function) {
-    case SIM_READ:
-    case WORKLOADS_READ_SET:
-    case WORKLOADS_READ_COUNTER:
-        return "value";
-    case SIM_READ_LIST:
-    case SIM_APPEND:
-    case SIM_TXN:
-        return "txn";
-    case WORKLOADS_ECHO:
-        return "echo";
-    case WORKLOADS_GENERATE:
-        return "id";
-    case WORKLOADS_READ_MESSAGES:
-        return "messages";
-    case WORKLOADS_SEND:
-        return "offset";
-    case WORKLOADS_POLL:
-        return "msgs";
-    case WORKLOADS_LIST_COMMITTED_OFFSETS:
-        return "offsets";
-    default:
-        return "";
-    }
-}
-
 static bool has_other_field(const cJSON *body, const char *result)
 {
     const cJSON *item;
@@ -155,7 +126,7 @@ const char *dialect_answer(const struct sim_operation *operation, cJSON *body)
     if (strcmp(field(body, "type")->valuestring, "error") == 0) {
         return NULL;
     }
-    const char *name = result_field(operation->function);
+    const char *name = body_result_field(operation->function);
     if (has_other_field(body, name)) {
         return "an answer with an unknown field";
     }

@@ -173,33 +173,27 @@ enum body_verdict workloads_read_answer(const struct sim_operation *operation, c
                                         struct body_answer *answer)
 {
     char name[24];
-    const cJSON *map;
+    const cJSON *result =
+        cJSON_GetObjectItemCaseSensitive(body, body_result_field(operation->function));
+    const cJSON *of_log = cJSON_GetObjectItemCaseSensitive(result, log_name(operation, name));
     switch (operation->function) {
     case WORKLOADS_ECHO:
-        return read_value(cJSON_GetObjectItemCaseSensitive(body, "echo"), answer);
     case WORKLOADS_GENERATE:
-        return read_value(cJSON_GetObjectItemCaseSensitive(body, "id"), answer);
+        return read_value(result, answer);
     case WORKLOADS_SEND:
-        return read_offset(cJSON_GetObjectItemCaseSensitive(body, "offset"), answer);
+        return read_offset(result, answer);
     case WORKLOADS_READ_MESSAGES:
-        return read_elements(cJSON_GetObjectItemCaseSensitive(body, "messages"), answer);
     case WORKLOADS_READ_SET:
-        return read_elements(cJSON_GetObjectItemCaseSensitive(body, "value"), answer);
+        return read_elements(result, answer);
     case WORKLOADS_READ_COUNTER:
-        return read_sum(cJSON_GetObjectItemCaseSensitive(body, "value"), answer);
+        return read_sum(result, answer);
     case WORKLOADS_POLL:
-        map = cJSON_GetObjectItemCaseSensitive(body, "msgs");
-        return is_map(map)
-                   ? workloads_read_poll(
-                         cJSON_GetObjectItemCaseSensitive(map, log_name(operation, name)), answer)
-                   : BODY_STRANGE;
+        return is_map(result) ? workloads_read_poll(of_log, answer) : BODY_STRANGE;
     case WORKLOADS_LIST_COMMITTED_OFFSETS:
-        map = cJSON_GetObjectItemCaseSensitive(body, "offsets");
-        if (map && !is_map(map)) {
+        if (result && !is_map(result)) {
             return BODY_STRANGE;
         }
-        map = cJSON_GetObjectItemCaseSensitive(map, log_name(operation, name));
-        return map ? read_value(map, answer) : BODY_ANSWERED;
+        return of_log ? read_value(of_log, answer) : BODY_ANSWERED;
     default:
         body_add_word(answer, NULL); /* Clients ignore it. */
         return BODY_ANSWERED;

@@ -2,23 +2,24 @@
 
 #include <stdio.h>
 
-void store_put_row(struct store *s, const struct kv_table *tables, uint32_t table, const void *row)
+void store_put_row(struct store *s, uint32_t table, const void *row)
 {
     store_put(s, table);
-    store_put_words(s, row, tables[table].row_words);
+    store_put_words(s, row, s->tables[table].row_words);
 }
 
-void store_save_row(struct store *s, const struct kv_table *tables, uint32_t table, const void *row)
+void store_save_row(struct store *s, uint32_t table, const void *row)
 {
     store_begin(s, 0);
-    store_put_row(s, tables, table, row);
+    store_put_row(s, table, row);
     store_append(s);
 }
 
-void store_replay_rows(struct store *s, struct kv_table *tables, struct store_packet *record)
+void store_replay_rows(void *state, struct store_packet *record)
 {
+    struct store *s = state;
     while (record->left > 0) {
-        struct kv_table *table = &tables[store_take(record)];
+        struct kv_table *table = &s->tables[store_take(record)];
         uint64_t *row = store_row(s, table, store_take(record));
         if (!row) {
             return;

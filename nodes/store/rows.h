@@ -31,11 +31,10 @@ static inline void *store_row_at(const struct kv_table *table, uint64_t index)
     return index < table->count ? kv_table_row(table, (uint32_t)index) : NULL;
 }
 
-void store_put_row(struct store *s, const struct kv_table *tables, uint32_t table, const void *row);
+void store_put_row(struct store *s, uint32_t table, const void *row);
 /* A transaction of one row. */
-void store_save_row(struct store *s, const struct kv_table *tables, uint32_t table,
-                    const void *row);
-void store_replay_rows(struct store *s, struct kv_table *tables, struct store_packet *record);
+void store_save_row(struct store *s, uint32_t table, const void *row);
+void store_replay_rows(void *state, struct store_packet *record);
 
 /* The address of a member of the group that a setting names. */
 uint32_t store_member(const struct store *s, uint32_t setting, uint32_t place);

@@ -44,6 +44,7 @@ struct store {
     uint32_t size;
     const struct sim_protocol *protocol; /* Set by `init` to talk to other groups; else NULL. */
     struct kv kv;
+    struct kv_table *tables; /* For rows.h: those that the journal keeps; set by `init`. */
     bool started; /* The journal has been replayed. Until then nothing is sent or appended. */
     struct store_array packet; /* The one being composed. */
     uint32_t packet_words;

@@ -84,8 +84,8 @@ static void serve(void *state, const struct sim_event *event)
         key->answer = event->message_kind == PAYMENTS_REFUND ? refund(account, &request)
                                                              : charge(s->env, account, &request);
         store_begin(s, 0);
-        store_put_row(s, p->tables, ACCOUNTS, account);
-        store_put_row(s, p->tables, KEYS, key);
+        store_put_row(s, ACCOUNTS, account);
+        store_put_row(s, KEYS, key);
         store_append(s);
     }
     STORE_PACKET(s, (uint32_t)key->answer, event->from, request.key, request.order,
@@ -113,13 +113,9 @@ static void answer(void *state, struct store_packet *result)
 static void init(void *state)
 {
     struct payments *p = state;
+    p->store.tables = p->tables;
     p->tables[ACCOUNTS] = STORE_TABLE(struct payments_account);
     p->tables[KEYS] = STORE_TABLE(struct key);
-}
-
-static void replay(void *state, struct store_packet *record)
-{
-    store_replay_rows(state, ((struct payments *)state)->tables, record);
 }
 
 static void start(void *state)
@@ -138,7 +134,7 @@ static void start(void *state)
 
 static void payments_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const struct store_handlers handlers = {init, replay, start, answer, serve};
+    static const struct store_handlers handlers = {init, store_replay_rows, start, answer, serve};
     store_event(state, env, event, &handlers);
 }
 
