@@ -5,6 +5,9 @@
 
 #include "sim/node.h"
 
+/* A NULL-terminated list of names, such as the choices of a setting. */
+#define NODE_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
+
 /* `type_` is a type without its prefix, such as DURATION; the default is low .. high. */
 #define NODE_RANGE(name_, type_, low, high, least, most, summary_)                                 \
     {                                                                                              \

@@ -17,7 +17,7 @@ static const struct sim_setting settings[CAUSAL_SETTING_COUNT] = {
     NODE_FLAG(
         "session_guarantees", true,
         "A request waits until the replica has applied every write that its client has seen."),
-    NODE_CHOICE("timestamps", HYBRID, STORE_NAMES("hybrid", "lamport", "wall"),
+    NODE_CHOICE("timestamps", HYBRID, NODE_NAMES("hybrid", "lamport", "wall"),
                 "The client clock that timestamps a write; the largest timestamp wins."),
     STORE_DURATION("gossip_interval", 200, "How often a replica asks a peer for missing writes."),
 };
@@ -210,7 +210,7 @@ const struct sim_node_kind causal_kind = {
     .setting_count = CAUSAL_SETTING_COUNT,
     .replica = &(const struct sim_replica){register_count, register_item},
     .streams = true,
-    .tells = &(const struct sim_tell_info){"updated", STORE_NAMES("key", "lost", "digest"), true},
+    .tells = &(const struct sim_tell_info){"updated", NODE_NAMES("key", "lost", "digest"), true},
     .tell_count = 1,
     .logs = &causal_logs,
     .checks = checks,

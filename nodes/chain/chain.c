@@ -112,8 +112,6 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
     }
 }
 
-static const char *const positions[] = {"removed", "head", "middle", "tail", NULL};
-
 static const struct sim_check_kind checks[] = {
     {STORE_AGREEMENT}, {STORE_LEADERSHIP}, {STORE_LOGS_MATCH}, {STORE_LOGS_KEEP_WRITES}};
 
@@ -129,7 +127,9 @@ const struct sim_node_kind chain_kind = {
     .timer_names = (const char *const[]){PAXOS_TIMER_NAMES, "tick", NULL},
     .settings = settings,
     .setting_count = CHAIN_SETTING_COUNT,
-    .facts = (const struct sim_fact[]){PAXOS_FACTS, {"position", positions}, {"epoch"}},
+    .facts =
+        (const struct sim_fact[]){
+            PAXOS_FACTS, {"position", NODE_NAMES("removed", "head", "middle", "tail")}, {"epoch"}},
     .fact_count = CHAIN_FACT_COUNT,
     .bugs = bugs,
     .bug_count = CHAIN_BUG_COUNT,

@@ -11,7 +11,7 @@ static const struct sim_setting settings[] = {
     [SHOP_WAREHOUSES] = NODE_GROUP("warehouses", 0, NULL, "the group of the warehouses"),
     [SHOP_PAYMENTS] = NODE_GROUP("payments", 0, NULL, "the group of the payment provider"),
     [SHOP_PROTOCOL] =
-        NODE_CHOICE("protocol", SHOP_SAGA, STORE_NAMES("saga", "two_phase_commit"),
+        NODE_CHOICE("protocol", SHOP_SAGA, NODE_NAMES("saga", "two_phase_commit"),
                     "two-phase commit locks an item until the order is decided; a saga does not"),
     [SHOP_SPLIT] = NODE_COUNT("warehouses_per_order", 1, 1, STORE_NODES_MAX,
                               "number of warehouses from each of which an order takes its units"),
@@ -28,11 +28,11 @@ static const struct sim_setting settings[] = {
     [SHOP_LOG] = NODE_FLAG(
         "log", 1, "log each step before taking it, so that the order is finished after a restart"),
     [SHOP_COMPENSATION] = NODE_CHOICE(
-        "compensation", PAYMENTS_UNDO_FENCED, STORE_NAMES("none", "blind", "checked", "fenced"),
+        "compensation", PAYMENTS_UNDO_FENCED, NODE_NAMES("none", "blind", "checked", "fenced"),
         "how a saga compensates: blind undoes even a step that never happened; fenced also rejects "
         "a step that arrives late"),
     [SHOP_PUBLISH] =
-        NODE_CHOICE("publish", SHOP_OUTBOX, STORE_NAMES("outbox", "after_commit", "before_commit"),
+        NODE_CHOICE("publish", SHOP_OUTBOX, NODE_NAMES("outbox", "after_commit", "before_commit"),
                     "how an order gets to Kafka: outbox saves the message with the order until "
                     "Kafka has it; the other values are dual writes"),
     [SHOP_SETTINGS] = KAFKA_CONNECTION_SETTINGS,
@@ -40,8 +40,8 @@ static const struct sim_setting settings[] = {
 };
 
 static const struct sim_tell_info tells[] = {
-    [SHOP_TELL_CONFIRMED] = {"confirmed", STORE_NAMES("order", "item", "units"), false},
-    [SHOP_TELL_CANCELLED] = {"cancelled", STORE_NAMES("order", "item", "units"), false},
+    [SHOP_TELL_CONFIRMED] = {"confirmed", NODE_NAMES("order", "item", "units"), false},
+    [SHOP_TELL_CANCELLED] = {"cancelled", NODE_NAMES("order", "item", "units"), false},
 };
 
 static const struct sim_operation_type buy = {
@@ -189,7 +189,7 @@ const struct sim_node_kind shop_kind = {
     .summary = "An order service with sagas, two-phase commit, idempotency keys and an outbox.",
     .state_bytes = sizeof(struct shop),
     .event = shop_event,
-    .timer_names = STORE_NAMES("retry"),
+    .timer_names = NODE_NAMES("retry"),
     .settings = settings,
     .setting_count = sizeof settings / sizeof *settings,
     .configuration = &(const struct sim_configuration){.version = "kafka.version",

@@ -35,12 +35,12 @@ static const struct sim_setting settings[SETTINGS] = {
     [UNITS] = NODE_COUNT("units", 1000000, 0, INT32_MAX,
                          "units of each item, in all warehouses together"),
     [STOCK] = NODE_CHOICE("stock", ESCROW,
-                          STORE_NAMES("escrow", "compare_and_set", "read_then_write", "counter"),
+                          NODE_NAMES("escrow", "compare_and_set", "read_then_write", "counter"),
                           "how warehouses share the stock: with escrow each owns an equal part; "
                           "the other values take units from a common pool"),
     [POOL] = NODE_GROUP("store", -1, NULL,
                         "the group of the store that counts the units taken from the pool"),
-    [IN_DOUBT] = NODE_CHOICE("in_doubt", WAIT, STORE_NAMES("wait", "ask_peers", "abort"),
+    [IN_DOUBT] = NODE_CHOICE("in_doubt", WAIT, NODE_NAMES("wait", "ask_peers", "abort"),
                              "what a prepared warehouse does when the decision is overdue"),
     [PATIENCE] = STORE_DURATION(
         "patience", 500, "time after which a prepared warehouse considers the decision overdue"),
@@ -50,7 +50,7 @@ static const uint32_t pool_updates[] = {
     [COMPARE_AND_SET] = SIM_CAS, [READ_THEN_WRITE] = SIM_WRITE, [COUNTER] = SIM_INCREMENT};
 
 const struct sim_protocol warehouse_protocol = {
-    "warehouse", STORE_NAMES("reserve", "prepare", "commit", "release", "vote", "done", "inquire")};
+    "warehouse", NODE_NAMES("reserve", "prepare", "commit", "release", "vote", "done", "inquire")};
 
 const struct kv_table *warehouse_reservations(const void *state)
 {
@@ -281,8 +281,8 @@ static void review(const struct sim_plan *plan, uint32_t group, struct sim_revie
 }
 
 static const struct sim_tell_info tells[] = {
-    [WAREHOUSE_LOCKED] = {"locked", STORE_NAMES("order", "item"), false},
-    [WAREHOUSE_UNLOCKED] = {"unlocked", STORE_NAMES("order", "item"), false},
+    [WAREHOUSE_LOCKED] = {"locked", NODE_NAMES("order", "item"), false},
+    [WAREHOUSE_UNLOCKED] = {"unlocked", NODE_NAMES("order", "item"), false},
 };
 
 static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
@@ -301,7 +301,7 @@ const struct sim_node_kind warehouse_kind = {
     .state_bytes = sizeof(struct warehouse),
     .event = warehouse_event,
     .objects = SIM_NO_OBJECTS,
-    .timer_names = STORE_NAMES("watch_locks"),
+    .timer_names = NODE_NAMES("watch_locks"),
     .settings = settings,
     .setting_count = SETTINGS,
     .configuration = &(const struct sim_configuration){.review = review},

@@ -7,8 +7,8 @@
 #include <stdio.h>
 
 const struct sim_protocol dynamo_protocol = {
-    "dynamo", STORE_NAMES("put", "put_result", "get", "get_result", "forward", "repair", "handoff",
-                          "handoff_result", "tree", "pull", "gossip", "gossip_result", "trial")};
+    "dynamo", NODE_NAMES("put", "put_result", "get", "get_result", "forward", "repair", "handoff",
+                         "handoff_result", "tree", "pull", "gossip", "gossip_result", "trial")};
 
 static void (*const receivers[DYNAMO_TRIAL])(struct dynamo *, struct store_packet *) = {
     [DYNAMO_PUT] = dynamo_on_put,         [DYNAMO_PUT_RESULT] = dynamo_on_result,
@@ -118,9 +118,9 @@ static const struct sim_setting settings[] = {
 static const struct sim_fact facts[] = {{"hints"}, {"suspected"}, {"modifications"}};
 
 static const struct sim_tell_info tells[] = {
-    [DYNAMO_PUT_ARRIVED] = {"put_arrived", STORE_NAMES("key"), true},
-    [DYNAMO_GET_ARRIVED] = {"get_arrived", STORE_NAMES("key"), true},
-    [DYNAMO_DISCARDED] = {"discarded", STORE_NAMES("key", "value")},
+    [DYNAMO_PUT_ARRIVED] = {"put_arrived", NODE_NAMES("key"), true},
+    [DYNAMO_GET_ARRIVED] = {"get_arrived", NODE_NAMES("key"), true},
+    [DYNAMO_DISCARDED] = {"discarded", NODE_NAMES("key", "value")},
 };
 
 static void describe_tell(uint32_t tell, const uint64_t *words, char *text, size_t size_bytes)
@@ -199,7 +199,7 @@ const struct sim_node_kind dynamo_kind = {
                "not support cas and txn.",
     .state_bytes = sizeof(struct dynamo),
     .event = on_event,
-    .timer_names = STORE_NAMES("requests", "gossip", "handoff", "exchange"),
+    .timer_names = NODE_NAMES("requests", "gossip", "handoff", "exchange"),
     .settings = settings,
     .setting_count = DYNAMO_SETTING_COUNT,
     .statistics = 1U << DYNAMO_FACT_MODIFICATIONS,
@@ -220,8 +220,8 @@ const struct sim_node_kind dynamo_kind = {
     .operation_count = sizeof operations / sizeof *operations,
     .objects = 1U << SIM_OBJECT_REGISTER | 1U << SIM_OBJECT_LIST | 1U << SIM_OBJECT_SET |
                1U << SIM_OBJECT_COUNTER,
-    .drawing = &(const struct sim_drawing){.keep_alive = STORE_NAMES("gossip"),
-                                           .periodic = STORE_NAMES("tree"),
+    .drawing = &(const struct sim_drawing){.keep_alive = NODE_NAMES("gossip"),
+                                           .periodic = NODE_NAMES("tree"),
                                            .node = drawn_node,
                                            .message = drawn_message},
     .configuration = &dynamo_configuration,

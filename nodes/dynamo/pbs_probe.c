@@ -150,11 +150,11 @@ static const struct sim_setting settings[PBS_SETTING_COUNT] = {
 };
 
 static const struct sim_tell_info tells[PBS_TELL_COUNT] = {
-    [PBS_WRITING] = {"writing", STORE_NAMES("trial"), true},
-    [PBS_WRITTEN] = {"written", STORE_NAMES("trial"), true},
-    [PBS_READING] = {"reading", STORE_NAMES("trial"), true},
-    [PBS_READ] = {"read", STORE_NAMES("quorum", "fresh"), true},
-    [PBS_ENDED] = {"ended", STORE_NAMES("trial"), true},
+    [PBS_WRITING] = {"writing", NODE_NAMES("trial"), true},
+    [PBS_WRITTEN] = {"written", NODE_NAMES("trial"), true},
+    [PBS_READING] = {"reading", NODE_NAMES("trial"), true},
+    [PBS_READ] = {"read", NODE_NAMES("quorum", "fresh"), true},
+    [PBS_ENDED] = {"ended", NODE_NAMES("trial"), true},
 };
 
 const struct sim_node_kind pbs_probe_kind = {
@@ -162,7 +162,7 @@ const struct sim_node_kind pbs_probe_kind = {
     .summary = "Coordinators that measure how soon the writes of a dynamo group become visible.",
     .state_bytes = sizeof(struct probe),
     .event = on_event,
-    .timer_names = STORE_NAMES("requests", "read"),
+    .timer_names = NODE_NAMES("requests", "read"),
     .settings = settings,
     .setting_count = PBS_SETTING_COUNT,
     .tells = tells,

@@ -9,13 +9,13 @@
 #include <inttypes.h>
 
 const struct sim_tell_info es_tells[ES_TELLS] = {
-    [ES_TELL_COMMITTED] = {"committed", STORE_NAMES("position", "event", "time_ns")},
-    [ES_TELL_RESTORED] = {"restored", STORE_NAMES("account", "version", "balance", "events")},
+    [ES_TELL_COMMITTED] = {"committed", NODE_NAMES("position", "event", "time_ns")},
+    [ES_TELL_RESTORED] = {"restored", NODE_NAMES("account", "version", "balance", "events")},
     [ES_TELL_APPLIED] = {"applied",
-                         STORE_NAMES("position", "account", "version", "events", "replay")},
-    [ES_TELL_REWOUND] = {"rewound", STORE_NAMES("generation", "position")},
-    [ES_TELL_REBUILT] = {"rebuilt", STORE_NAMES("generation", "position", "differences")},
-    [ES_TELL_MAILED] = {"mailed", STORE_NAMES("position")},
+                         NODE_NAMES("position", "account", "version", "events", "replay")},
+    [ES_TELL_REWOUND] = {"rewound", NODE_NAMES("generation", "position")},
+    [ES_TELL_REBUILT] = {"rebuilt", NODE_NAMES("generation", "position", "differences")},
+    [ES_TELL_MAILED] = {"mailed", NODE_NAMES("position")},
 };
 
 /* ---- The trail ---- */

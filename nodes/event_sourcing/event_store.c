@@ -68,7 +68,7 @@ static const struct sim_setting settings[] = {
         "topic",
         "keep the log in one partition of this Kafka topic; by default it is a table on disk"),
     [POSITIONS] =
-        NODE_CHOICE("positions", AT_INSERT, STORE_NAMES("at_insert", "at_commit"),
+        NODE_CHOICE("positions", AT_INSERT, NODE_NAMES("at_insert", "at_commit"),
                     "when a transaction on the table is assigned its position in the log"),
     [TRANSACTION_TIME] =
         STORE_RANGE("transaction_time", 1, 20, "time from a transaction's insert to its commit"),
@@ -83,9 +83,9 @@ static const struct sim_setting settings[] = {
     KAFKA_CONSUMER_MORE_SETTINGS,
 };
 
-const struct sim_protocol es_protocol = {
-    "event_sourcing", STORE_NAMES("load", "loaded", "append", "appended", "conflict", "query",
-                                  "result", "poll", "page")};
+const struct sim_protocol es_protocol = {"event_sourcing",
+                                         NODE_NAMES("load", "loaded", "append", "appended",
+                                                    "conflict", "query", "result", "poll", "page")};
 
 uint64_t es_stored_events(const void *state)
 {
@@ -378,7 +378,7 @@ const struct sim_node_kind event_store_kind = {
     .state_bytes = sizeof(struct event_store),
     .event = event_store_event,
     .objects = SIM_NO_OBJECTS,
-    .timer_names = STORE_NAMES("marker"),
+    .timer_names = NODE_NAMES("marker"),
     .settings = settings,
     .setting_count = sizeof settings / sizeof *settings,
     .configuration = &(const struct sim_configuration){.version = "kafka.version",

@@ -10,7 +10,7 @@ enum checkpoint { ATOMIC, AFTER, BEFORE };
 static const struct sim_setting settings[PROJECTION_SETTINGS] = {
     [PROJECTION_STORE] = NODE_GROUP("store", 0, NULL, "the group of the event store"),
     [PROJECTION_READER] = NODE_CHOICE(
-        "reader", READER_HORIZON, STORE_NAMES("naive", "waits", "tracks_gaps", "horizon"),
+        "reader", READER_HORIZON, NODE_NAMES("naive", "waits", "tracks_gaps", "horizon"),
         "what a reader does at a gap in the positions: skip it; wait; skip it and check again "
         "later; or stay below the oldest open transaction"),
     [PROJECTION_GAP_TIMEOUT] = STORE_DURATION(
@@ -19,7 +19,7 @@ static const struct sim_setting settings[PROJECTION_SETTINGS] = {
         STORE_DURATION("poll_interval", 20, "the pause after a poll without new events"),
     [PROJECTION_WORK] = STORE_PERIOD("work_per_event", SIM_MS, 0, "the time to apply an event"),
     [PROJECTION_CHECKPOINT] =
-        NODE_CHOICE("checkpoint", ATOMIC, STORE_NAMES("atomic", "after", "before"),
+        NODE_CHOICE("checkpoint", ATOMIC, NODE_NAMES("atomic", "after", "before"),
                     "when the checkpoint is saved: with each change of the read model, or after "
                     "or before each page of events"),
     [PROJECTION_GUARD] =
@@ -254,8 +254,8 @@ const struct sim_node_kind projection_kind = {
     .state_bytes = sizeof(struct projection),
     .event = projection_event,
     .objects = SIM_NO_OBJECTS,
-    .timer_names = STORE_NAMES("step"),
-    .commands = STORE_NAMES("rebuild"),
+    .timer_names = NODE_NAMES("step"),
+    .commands = NODE_NAMES("rebuild"),
     .settings = settings,
     .setting_count = PROJECTION_SETTINGS,
     .configuration = &(const struct sim_configuration){.review = review},

@@ -9,7 +9,7 @@ struct backend {
     uint64_t executed;
 };
 
-const struct sim_protocol backend_protocol = {"backend", STORE_NAMES("call", "answer")};
+const struct sim_protocol backend_protocol = {"backend", NODE_NAMES("call", "answer")};
 const struct sim_protocol *const backend_protocols[] = {&backend_protocol, NULL};
 
 enum { DEDUPLICATE, SETTING_COUNT };
@@ -56,7 +56,7 @@ const struct sim_node_kind backend_kind = {
     .event = on_event,
     .settings = settings,
     .setting_count = SETTING_COUNT,
-    .tells = (const struct sim_tell_info[]){{"executed", STORE_NAMES("request", "call"), true}},
+    .tells = (const struct sim_tell_info[]){{"executed", NODE_NAMES("request", "call"), true}},
     .tell_count = 1,
     .protocols = backend_protocols,
     .objects = SIM_NO_OBJECTS,

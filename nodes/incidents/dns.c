@@ -11,7 +11,7 @@ enum message {
     APPLY,    /* Write this plan's records, and make it the active one. */
     CLEAN_UP, /* Delete the plans below this one. */
 };
-static const struct sim_protocol dns = {"dns", STORE_NAMES("poll", "plans", "apply", "clean_up")};
+static const struct sim_protocol dns = {"dns", NODE_NAMES("poll", "plans", "apply", "clean_up")};
 static const struct sim_protocol *const protocols[] = {&dns, NULL};
 
 /* ---- The zone, with its planner ---- */
@@ -76,12 +76,12 @@ const struct sim_node_kind dns_zone_kind = {
     .summary = "A DNS name and its planner. Lookups succeed while the active plan exists.",
     .state_bytes = sizeof(struct zone),
     .event = zone_event,
-    .timer_names = STORE_NAMES("plan"),
+    .timer_names = NODE_NAMES("plan"),
     .settings = zone_settings,
     .setting_count = ZONE_SETTING_COUNT,
     .facts = (const struct sim_fact[]){{"active_plan"}},
     .fact_count = 1,
-    .commands = STORE_NAMES("repair"),
+    .commands = NODE_NAMES("repair"),
     .protocols = protocols,
     .narrates = true,
 };
@@ -129,10 +129,10 @@ const struct sim_node_kind dns_enactor_kind = {
     .summary = "Applies the newest plan to a dns_zone, and deletes old plans.",
     .state_bytes = sizeof(struct enactor),
     .event = enactor_event,
-    .timer_names = STORE_NAMES("poll", "apply", "clean_up"),
+    .timer_names = NODE_NAMES("poll", "apply", "clean_up"),
     .settings = enactor_settings,
     .setting_count = ENACTOR_SETTING_COUNT,
     .protocols = protocols,
-    .replies = STORE_NAMES("plans"),
+    .replies = NODE_NAMES("plans"),
     .objects = SIM_NO_OBJECTS,
 };

@@ -16,7 +16,7 @@ enum { UPSTREAM, CLOCK, SETTING_COUNT };
 enum { WALL, MONOTONIC };
 static const struct sim_setting settings[SETTING_COUNT] = {
     NODE_GROUP("upstream", 0, &backend_protocol, "The group that answers the queries."),
-    NODE_CHOICE("clock", WALL, STORE_NAMES("wall", "monotonic"),
+    NODE_CHOICE("clock", WALL, NODE_NAMES("wall", "monotonic"),
                 "The clock that measures round trips."),
 };
 

@@ -46,7 +46,7 @@ static const struct sim_setting settings[SETTING_COUNT] = {
                    "Time between autoscaler decisions, and also the time to provision a host."),
     NODE_COUNT("target_requests", 75, 1, 1000000,
                "Requests in an interval that bring a host to its target cpu load."),
-    NODE_CHOICE("scale_in", CPU, STORE_NAMES("cpu", "cpu_and_threads"),
+    NODE_CHOICE("scale_in", CPU, NODE_NAMES("cpu", "cpu_and_threads"),
                 "What must be underused before the autoscaler removes a host."),
     NODE_COUNT(
         "scale_out_after", 6, 1, 1000,
@@ -138,7 +138,7 @@ const struct sim_node_kind web_tier_kind = {
     .summary = "Hosts whose threads wait for a backend, with an autoscaler.",
     .state_bytes = sizeof(struct web_tier),
     .event = on_event,
-    .timer_names = STORE_NAMES("scale"),
+    .timer_names = NODE_NAMES("scale"),
     .settings = settings,
     .setting_count = SETTING_COUNT,
     .facts = (const struct sim_fact[]){{"hosts"}},

@@ -52,11 +52,10 @@ extern const struct sim_check_kind paxos_checks[PAXOS_CHECK_COUNT];
 extern const struct sim_logs paxos_logs;
 extern const struct sim_drawing paxos_drawing;
 #define PAXOS_TABLES                                                                               \
-    .message_names = STORE_NAMES(PAXOS_MESSAGE_NAMES), .replies = STORE_NAMES(PAXOS_REPLIES),      \
-    .timer_names = STORE_NAMES(PAXOS_TIMER_NAMES),                                                 \
-    .facts = (const struct sim_fact[]){PAXOS_FACTS}, .fact_count = PAXOS_FACT_COUNT,               \
-    .logs = &paxos_logs, .drawing = &paxos_drawing, .checks = paxos_checks,                        \
-    .check_count = PAXOS_CHECK_COUNT
+    .message_names = NODE_NAMES(PAXOS_MESSAGE_NAMES), .replies = NODE_NAMES(PAXOS_REPLIES),        \
+    .timer_names = NODE_NAMES(PAXOS_TIMER_NAMES), .facts = (const struct sim_fact[]){PAXOS_FACTS}, \
+    .fact_count = PAXOS_FACT_COUNT, .logs = &paxos_logs, .drawing = &paxos_drawing,                \
+    .checks = paxos_checks, .check_count = PAXOS_CHECK_COUNT
 
 #define PAXOS_LOG 0 /* Its number among the logs of a kind. */
 

@@ -7,9 +7,9 @@
 #include <stdio.h>
 
 static const struct sim_protocol protocol = {
-    "primary_backup", STORE_NAMES("append", "append_result", "synced", "lease_result", "probe",
-                                  "fence", "promote", "status", "fence_result", "renew_lease",
-                                  "resign", "is_down", "is_down_result", "vote", "vote_result")};
+    "primary_backup", NODE_NAMES("append", "append_result", "synced", "lease_result", "probe",
+                                 "fence", "promote", "status", "fence_result", "renew_lease",
+                                 "resign", "is_down", "is_down_result", "vote", "vote_result")};
 static const char *const replies[] = {"append_result",  "lease_result", "status", "fence_result",
                                       "is_down_result", "vote_result",  NULL};
 
@@ -44,7 +44,7 @@ enum command { PROMOTE, SWITCHOVER };
 /* The primary is the "leader" and the epoch the "term", so that selectors and measures apply. */
 enum fact { FACT_ROLE, FACT_TERM, FACT_COMMIT, FACT_UNSYNCED };
 static const struct sim_fact facts[] = {
-    {"role", STORE_NAMES("follower", "leader")}, {"term"}, {"commit"}, {"unsynced"}};
+    {"role", NODE_NAMES("follower", "leader")}, {"term"}, {"commit"}, {"unsynced"}};
 
 void pb_publish_role(const struct pb *p)
 {
@@ -54,7 +54,7 @@ void pb_publish_role(const struct pb *p)
 
 static const struct sim_tell_info tells[] = {
     [PB_PROMOTED] = {.name = "promoted", .quiet = true},
-    [PB_ROLLS_BACK] = {"rolls_back", STORE_NAMES("first", "last")},
+    [PB_ROLLS_BACK] = {"rolls_back", NODE_NAMES("first", "last")},
 };
 
 static void describe_tell(uint32_t tell, const uint64_t *words, char *text, size_t size_bytes)
@@ -313,9 +313,9 @@ static struct sim_drawn_message drawn_message(uint32_t kind, const uint8_t *data
 }
 
 static const struct sim_drawing drawing = {
-    .election = STORE_NAMES("is_down", "vote", "fence", "promote", "resign"),
-    .keep_alive = STORE_NAMES("probe", "status", "renew_lease", "lease_result"),
-    .periodic = STORE_NAMES("append"),
+    .election = NODE_NAMES("is_down", "vote", "fence", "promote", "resign"),
+    .keep_alive = NODE_NAMES("probe", "status", "renew_lease", "lease_result"),
+    .periodic = NODE_NAMES("append"),
     .operation = drawn_operation,
     .partition = drawn_log,
     .entry = drawn_entry,
@@ -338,7 +338,7 @@ const struct sim_node_kind primary_backup_kind = {
     .fact_count = sizeof facts / sizeof *facts,
     .bugs = bugs,
     .bug_count = sizeof bugs / sizeof *bugs,
-    .commands = STORE_NAMES("promote", "switchover"),
+    .commands = NODE_NAMES("promote", "switchover"),
     .replica = &store_replica,
     .streams = true,
     .tells = tells,

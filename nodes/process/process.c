@@ -28,8 +28,8 @@ static const char *const timer_names[] = {"wake", "to_itself", "init", "half_lin
 #define TO_ITSELF_NS (10 * SIM_US) /* Delay of a message from the program to itself. */
 
 enum fact { REPEATS };
-static const char *const repeats_values[] = {"exactly", "threads", "messages", NULL};
-static const struct sim_fact facts[] = {{.name = "repeats", .values = repeats_values}};
+static const struct sim_fact facts[] = {
+    {.name = "repeats", .values = NODE_NAMES("exactly", "threads", "messages")}};
 
 static const struct sim_setting settings[] = {
     {.name = "command",

@@ -160,6 +160,5 @@ uint64_t store_duration_ns(struct store *s, uint32_t setting);
                summary_)
 #define STORE_PERIOD(name_, ns, least_ns, summary_)                                                \
     NODE_DURATION(name_, ns, least_ns, 365 * 86400 * SIM_S, summary_)
-#define STORE_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 #endif

@@ -1,6 +1,7 @@
 /* The kind's table, and the dispatch of events. */
 #include "nodes/zookeeper/server.h"
 
+#include "nodes/base/settings.h"
 #include "sim/drawing.h"
 
 static const struct sim_planted_bug bugs[ZK_BUGS] = {
@@ -29,13 +30,13 @@ static const struct sim_fact facts[FACTS] = {
     [FACT_ZXID] = {"zxid", NULL}, /* The last applied one. */
 };
 
-static const char *const applied_fields[] = {"previous_zxid", "zxid", "digest", NULL};
-static const char *const established_fields[] = {"epoch", "last_zxid", NULL};
-static const char *const expired_fields[] = {"session", NULL};
 static const struct sim_tell_info tells[ZK_TELLS] = {
-    [ZK_TELL_APPLIED] = {.name = "applied", .fields = applied_fields, .quiet = true},
-    [ZK_TELL_ESTABLISHED] = {.name = "epoch_established", .fields = established_fields},
-    [ZK_TELL_EXPIRED] = {.name = "session_expired", .fields = expired_fields},
+    [ZK_TELL_APPLIED] = {.name = "applied",
+                         .fields = NODE_NAMES("previous_zxid", "zxid", "digest"),
+                         .quiet = true},
+    [ZK_TELL_ESTABLISHED] = {.name = "epoch_established",
+                             .fields = NODE_NAMES("epoch", "last_zxid")},
+    [ZK_TELL_EXPIRED] = {.name = "session_expired", .fields = NODE_NAMES("session")},
 };
 
 static const char *const timer_names[] = {"election", "connect", "tick", "session_expiry", NULL};

@@ -4,8 +4,6 @@
 #include "nodes/base/settings.h"
 #include "sim/plan/configuration.h"
 
-static const char *const read_modes[] = {"local", "sync", "log", NULL};
-
 const struct sim_setting zk_settings[ZK_SETTINGS] = {
     [ZK_SET_TICK] = NODE_COUNT("tickTime", 2000, 1, 3600000,
                                "The unit of ZooKeeper's timeouts, in milliseconds."),
@@ -27,7 +25,7 @@ const struct sim_setting zk_settings[ZK_SETTINGS] = {
     [ZK_SET_MAX_NOTIFICATION] = NODE_COUNT(
         "fastleader.maxNotificationInterval", 60000, 1, INT32_MAX,
         "A server repeats its vote at intervals that double up to this many milliseconds."),
-    [ZK_SET_READ_MODE] = NODE_CHOICE("read_mode", 0, read_modes,
+    [ZK_SET_READ_MODE] = NODE_CHOICE("read_mode", 0, NODE_NAMES("local", "sync", "log"),
                                      "How clients read: from their server, from their server after "
                                      "sync(), or through the log."),
 };

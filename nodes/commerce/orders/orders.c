@@ -27,7 +27,6 @@ enum fact { FACT_CONFIRMED };
 static const struct sim_fact facts[] = {[FACT_CONFIRMED] = {.name = "confirmed"}};
 
 enum reserve { COMPARE_AND_SET, WRITE };
-static const char *const reserves[] = {"compare_and_set", "write", NULL};
 
 #define A_GROUP .type = SIM_SETTING_GROUP, .standard = {-1, -1}, .minimum = 0
 static const struct sim_setting settings[ORDERS_SETTING_COUNT] = {
@@ -43,17 +42,15 @@ static const struct sim_setting settings[ORDERS_SETTING_COUNT] = {
                         .summary = "the group of the store that keeps the list of orders"},
     [ORDERS_ITEMS] = NODE_COUNT("items", 100, 1, UINT32_MAX, "units of each item in stock"),
     [ORDERS_RESERVE] =
-        NODE_CHOICE("reserve", COMPARE_AND_SET, reserves,
+        NODE_CHOICE("reserve", COMPARE_AND_SET, NODE_NAMES("compare_and_set", "write"),
                     "how the stock is updated: by compare-and-set, or by an unconditional write"),
     [ORDERS_IDEMPOTENCY] =
         NODE_FLAG("idempotency_keys", true, "retries of a payment use the same idempotency key"),
 };
 
-static const char *const reserved_fields[] = {"order", "item", "count", NULL};
-static const char *const confirmed_fields[] = {"order", NULL};
 static const struct sim_tell_info tells[ORDERS_TELL_COUNT] = {
-    [ORDERS_RESERVED] = {"reserved", reserved_fields, false},
-    [ORDERS_CONFIRMED] = {"confirmed", confirmed_fields, false},
+    [ORDERS_RESERVED] = {"reserved", NODE_NAMES("order", "item", "count"), false},
+    [ORDERS_CONFIRMED] = {"confirmed", NODE_NAMES("order"), false},
 };
 
 static const struct sim_operation_type operations[] = {

@@ -17,7 +17,7 @@ struct payments {
 };
 
 const struct sim_protocol payments_protocol = {
-    "payments", STORE_NAMES("charge", "charged", "declined", "refund", "refunded")};
+    "payments", NODE_NAMES("charge", "charged", "declined", "refund", "refunded")};
 
 static const char *const took_fields[] = {"order", "amount", "charges", NULL};
 static const struct sim_tell_info tells[PAYMENTS_TELL_COUNT] = {

@@ -2,8 +2,6 @@
 #include "nodes/base/settings.h"
 #include "nodes/raft/state/message.h"
 
-static const char *const cluster_states[] = {"new", "existing", NULL};
-
 static const char *const read_modes[] = {
     [RAFT_READ_LOG] = "log",
     [RAFT_READ_INDEX] = "read_index",
@@ -54,7 +52,7 @@ const struct sim_setting raft_settings[RAFT_SET_COUNT] = {
                    "How many nodes of the group, from the first, are initial voters; the others "
                    "wait to be added. 0: all. Must be the same on all nodes."),
     [RAFT_SET_INITIAL_CLUSTER_STATE] =
-        NODE_CHOICE("initial_cluster_state", 0, cluster_states,
+        NODE_CHOICE("initial_cluster_state", 0, NODE_NAMES("new", "existing"),
                     "What an empty disk means at boot. new: the cluster is being created. "
                     "existing: the disk was lost, and with it votes and entries that others rely "
                     "on, so the node stops instead of voting."),
