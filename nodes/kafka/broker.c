@@ -20,25 +20,19 @@ static const struct sim_fact facts[KAFKA_BROKER_FACTS] = {
     [KAFKA_BROKER_LEADS] = {.name = "leads"},
     [KAFKA_BROKER_QUEUE] = {.name = "request_queue"}};
 
-static const char *const leader_fields[] = {"partition", "leader_epoch", "end", "unclean", NULL};
-static const char *const truncated_fields[] = {"partition", "from", "to", "high_watermark", NULL};
-static const char *const served_fields[] = {"partition", "offset", "limit", "committed", NULL};
-static const char *const committed_fields[] = {"partition", "high_watermark", NULL};
-static const char *const zxid_fields[] = {"controller_epoch", "zxid", NULL};
-static const char *const ready_fields[] = {"controller_epoch", NULL};
 static const struct sim_tell_info tells[KAFKA_BROKER_TELLS] = {
-    [KAFKA_TELL_CONTROLLER_ELECTED] = {.name = "controller_elected", .fields = zxid_fields},
-    [KAFKA_TELL_CONTROLLER_READY] = {.name = "controller_ready", .fields = ready_fields},
-    [KAFKA_TELL_CONTROLLER_WROTE] = {.name = "controller_wrote",
-                                     .fields = zxid_fields,
-                                     .quiet = true},
-    [KAFKA_TELL_LEADER] = {.name = "leader", .fields = leader_fields},
-    [KAFKA_TELL_TRUNCATED] = {.name = "truncated", .fields = truncated_fields},
-    [KAFKA_TELL_SERVED] = {.name = "served", .fields = served_fields, .quiet = true},
+    [KAFKA_TELL_CONTROLLER_ELECTED] = {"controller_elected",
+                                       NODE_NAMES("controller_epoch", "zxid")},
+    [KAFKA_TELL_CONTROLLER_READY] = {"controller_ready", NODE_NAMES("controller_epoch")},
+    [KAFKA_TELL_CONTROLLER_WROTE] = {"controller_wrote", NODE_NAMES("controller_epoch", "zxid"),
+                                     true},
+    [KAFKA_TELL_LEADER] = {"leader", NODE_NAMES("partition", "leader_epoch", "end", "unclean")},
+    [KAFKA_TELL_TRUNCATED] = {"truncated", NODE_NAMES("partition", "from", "to", "high_watermark")},
+    [KAFKA_TELL_SERVED] = {"served", NODE_NAMES("partition", "offset", "limit", "committed"), true},
     [KAFKA_TELL_SHRUNK] = {"isr_shrinks", (const char *const[]){"partition", NULL}, true},
     [KAFKA_TELL_REFUSED] = {"refused", (const char *const[]){"error", NULL}, true},
     [KAFKA_TELL_HALTED] = {.name = "disk_error"},
-    [KAFKA_TELL_COMMITTED] = {.name = "committed", .fields = committed_fields, .quiet = true}};
+    [KAFKA_TELL_COMMITTED] = {"committed", NODE_NAMES("partition", "high_watermark"), true}};
 
 static void describe_tell(uint32_t tell, const uint64_t *words, char *text, size_t size_bytes)
 {
@@ -159,59 +153,32 @@ void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t nod
 
 static void timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t timer)
 {
-    switch (timer) {
-    case KAFKA_TIMER_HEARTBEAT:
-        kafka_heartbeat(b, env);
-        break;
-    case KAFKA_TIMER_OBSERVE:
-        kafka_observe_late(b, env);
-        break;
-    case KAFKA_TIMER_APPLY:
-        kafka_apply_fetched(b, env);
-        break;
-    case KAFKA_TIMER_SHRINK:
-        kafka_shrink_isrs(b, env);
-        break;
-    case KAFKA_TIMER_ALTER:
+    static void (*const run[KAFKA_TIMER_FETCHERS])(struct kafka_broker *, struct sim_env *) = {
+        [KAFKA_TIMER_HEARTBEAT] = kafka_heartbeat,
+        [KAFKA_TIMER_OBSERVE] = kafka_observe_late,
+        [KAFKA_TIMER_APPLY] = kafka_apply_fetched,
+        [KAFKA_TIMER_SHRINK] = kafka_shrink_isrs,
+        [KAFKA_TIMER_CHECKPOINT] = kafka_save_watermarks,
+        [KAFKA_TIMER_WRITEBACK] = kafka_write_back,
+        [KAFKA_TIMER_FLUSHER] = kafka_flush_by_time,
+        [KAFKA_TIMER_RETENTION] = kafka_apply_retention,
+        [KAFKA_TIMER_DELETIONS] = kafka_delete_files,
+        [KAFKA_TIMER_REQUESTS] = kafka_run_requests,
+        [KAFKA_TIMER_FETCH_WAITS] = kafka_expire_fetches,
+        [KAFKA_TIMER_COORDINATOR] = kafka_coordinator_timer,
+        [KAFKA_TIMER_SHUTDOWN] = kafka_give_up,
+        [KAFKA_TIMER_PRODUCE_WAITS] = kafka_settle_produces,
+    };
+    if (timer == KAFKA_TIMER_ALTER) {
         b->altering = false;
         b->proposes = true;
-        break;
-    case KAFKA_TIMER_CHECKPOINT:
-        kafka_save_watermarks(b, env);
-        break;
-    case KAFKA_TIMER_WRITEBACK:
-        kafka_write_back(b, env);
-        break;
-    case KAFKA_TIMER_FLUSHER:
-        kafka_flush_by_time(b, env);
-        break;
-    case KAFKA_TIMER_RETENTION:
-        kafka_apply_retention(b, env);
-        break;
-    case KAFKA_TIMER_DELETIONS:
-        kafka_delete_files(b, env);
-        break;
-    case KAFKA_TIMER_REQUESTS:
-        kafka_run_requests(b, env);
-        break;
-    case KAFKA_TIMER_FETCH_WAITS:
-        kafka_expire_fetches(b, env);
-        break;
-    case KAFKA_TIMER_COORDINATOR:
-        kafka_coordinator_timer(b, env);
-        break;
-    case KAFKA_TIMER_SHUTDOWN:
-        kafka_give_up(b, env);
-        break;
-    case KAFKA_TIMER_PRODUCE_WAITS:
-        kafka_settle_produces(b, env);
-        break;
-    default:
+    } else if (timer < KAFKA_TIMER_FETCHERS) {
+        run[timer](b, env);
+    } else {
         if (b->fetchers[timer - KAFKA_TIMER_FETCHERS].waiting) {
             sim_reconnect(env, b->first_node + timer - KAFKA_TIMER_FETCHERS);
         }
         kafka_fetch_again(b, env, timer - KAFKA_TIMER_FETCHERS);
-        break;
     }
 }
 

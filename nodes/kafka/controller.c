@@ -229,8 +229,7 @@ static void timer_fired(struct kafka_controller *c, struct sim_env *env, uint32_
 static void answer_error(struct kafka_controller *c, struct sim_env *env,
                          const struct sim_event *event, enum kafka_error error)
 {
-    uint8_t bytes[4];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(4);
     kafka_put32(&out, error);
     kafka_controller_answer(c, env, event->from, event->message_kind + 1, &out);
 }

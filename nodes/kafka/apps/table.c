@@ -41,7 +41,7 @@ static const struct sim_setting settings[] = {
     KAFKA_CONSUMER_SETTINGS(CONSUMER),
     KAFKA_PRODUCER_SETTINGS(PRODUCER),
     [TOPIC] = NODE_TEXT("topic", "the topic that holds the writes"),
-    [READ_MODE] = KAFKA_CHOICE_SETTING("read_mode", STORE_NAMES("local", "log"), 0,
+    [READ_MODE] = KAFKA_CHOICE_SETTING("read_mode", NODE_NAMES("local", "log"), 0,
                                        "how reads are served: local, from the records consumed so "
                                        "far; log, after a marker has passed through the topic"),
     [SETTINGS] = KAFKA_CONNECTION_SETTINGS,

@@ -247,6 +247,7 @@ bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env);
 void kafka_give_up(struct kafka_broker *b, struct sim_env *env);
 void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
 uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_info. */
+uint32_t kafka_quorum_leader(const struct kafka_broker *b, const struct sim_env *env);
 
 void kafka_observe(struct kafka_broker *b, struct sim_env *env);
 /* A request has timed out, or a pause is over. */

@@ -46,8 +46,7 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const stru
     const int32_t number = kafka_take32(&in);
     const char *name = (const char *)node_take(&in, KAFKA_TOPIC_NAME);
     const uint32_t count = name ? kafka_partitions_named(&b->image, name) : 0;
-    struct kafka_out out = {.capacity = 8 + 16 * count};
-    out.bytes = sim_alloc(env, out.capacity);
+    struct kafka_out out = kafka_message_new(env, 8 + 16 * count);
     if (!out.bytes) {
         return;
     }
@@ -69,8 +68,7 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const stru
 
 void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    uint8_t bytes[20];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(20);
     struct node_in in = node_in(event->data, event->size_bytes);
     const int32_t number = kafka_take32(&in);
     const uint32_t partition = (uint32_t)kafka_take32(&in);
@@ -98,8 +96,7 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
                            const struct sim_event *event)
 {
     struct node_in in = node_in(event->data, event->size_bytes);
-    struct kafka_out out = {.capacity = 4 + 2 * event->size_bytes};
-    out.bytes = sim_alloc(env, out.capacity);
+    struct kafka_out out = kafka_message_new(env, 4 + 2 * event->size_bytes);
     if (!out.bytes) {
         return;
     }
@@ -132,8 +129,7 @@ int64_t kafka_new_producer_id(struct kafka_broker *b, struct sim_env *env)
         return (int64_t)(((uint64_t)b->epoch * 1000000 + (uint64_t)b->next_id++) & INT64_MAX);
     }
     if (b->epoch >= 0 && sim_monotonic_ns(env) >= b->ids_due_ns) {
-        uint8_t bytes[12];
-        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+        struct kafka_out out = KAFKA_OUT(12);
         kafka_put32(&out, (int32_t)b->self);
         kafka_put64(&out, b->epoch);
         kafka_ask_controller(b, env, KAFKA_ALLOCATE_PRODUCER_IDS, &out);
@@ -151,8 +147,7 @@ void kafka_ids_allocated(struct kafka_broker *b, struct sim_env *env, const stru
 void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event)
 {
-    uint8_t bytes[20];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(20);
     struct node_in in = node_in(event->data, event->size_bytes);
     const struct kafka_keyed keyed = kafka_take_keyed(&in);
     if (keyed.key) {

@@ -9,7 +9,7 @@
 
 #define SHUTDOWN_NS (300 * SIM_S) /* The longest wait for approval (BrokerServer.shutdown). */
 
-static uint32_t quorum_leader(const struct kafka_broker *b, const struct sim_env *env)
+uint32_t kafka_quorum_leader(const struct kafka_broker *b, const struct sim_env *env)
 {
     return sim_group_member_of(env, (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS),
                                b->controller);
@@ -21,7 +21,7 @@ void kafka_ask_controller(struct kafka_broker *b, struct sim_env *env, uint32_t 
     if (b->zk) {
         kafka_zk_ask_controller(b, env, message, out);
     } else {
-        kafka_send(env, quorum_leader(b, env), message, out);
+        kafka_send(env, kafka_quorum_leader(b, env), message, out);
     }
 }
 
@@ -37,8 +37,7 @@ uint32_t kafka_rack(const struct sim_env *env)
 
 void kafka_send_registration(const struct kafka_broker *b, struct sim_env *env, uint32_t node)
 {
-    uint8_t bytes[24];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(24);
     kafka_put32(&out, (int32_t)b->self);
     kafka_put64(&out, (int64_t)b->incarnation);
     kafka_put64(&out, b->previous_epoch);
@@ -65,8 +64,7 @@ void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct 
 void kafka_send_heartbeat(const struct kafka_broker *b, struct sim_env *env, uint32_t node,
                           int64_t epoch, int64_t observed, uint32_t state)
 {
-    uint8_t bytes[24];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(24);
     kafka_put32(&out, (int32_t)b->self);
     kafka_put64(&out, epoch);
     kafka_put64(&out, observed);
@@ -77,9 +75,9 @@ void kafka_send_heartbeat(const struct kafka_broker *b, struct sim_env *env, uin
 void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env)
 {
     if (b->epoch < 0) {
-        kafka_send_registration(b, env, quorum_leader(b, env));
+        kafka_send_registration(b, env, kafka_quorum_leader(b, env));
     } else {
-        kafka_send_heartbeat(b, env, quorum_leader(b, env), b->epoch, b->observed, b->state);
+        kafka_send_heartbeat(b, env, kafka_quorum_leader(b, env), b->epoch, b->observed, b->state);
     }
     beat_after(b, env, kafka_ms(env, KAFKA_SET_HEARTBEAT)); /* If this one fails. */
 }
@@ -197,8 +195,7 @@ void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim
     static const int32_t elections[] = {[KAFKA_COMMAND_LEAD] = KAFKA_ELECT_ANY,
                                         [KAFKA_COMMAND_PREFERRED] = KAFKA_ELECT_PREFERRED,
                                         [KAFKA_COMMAND_UNCLEAN] = KAFKA_ELECT_UNCLEAN};
-    uint8_t bytes[8];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(8);
     if (event->command == KAFKA_COMMAND_SHUTDOWN) {
         kafka_shut_down(b, env);
     } else if (event->command <= KAFKA_COMMAND_UNCLEAN) {
@@ -212,8 +209,7 @@ void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim
 
 void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which)
 {
-    uint8_t bytes[4];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(4);
     kafka_put32(&out, (int32_t)which);
     kafka_ask_controller(b, env, KAFKA_CREATE_TOPICS, &out);
 }

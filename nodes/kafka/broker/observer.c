@@ -9,13 +9,12 @@
 
 static void ask(struct kafka_broker *b, struct sim_env *env, uint32_t message)
 {
-    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
     const struct kafka_metadata_fetch fetch = {.replica = -1,
                                                .epoch = -1,
                                                .offset = b->observed,
                                                .last_epoch = b->observed_epoch,
                                                .hw = b->observed};
-    kafka_metadata_fetch_send(env, sim_group_member_of(env, group, b->controller), message, &fetch);
+    kafka_metadata_fetch_send(env, kafka_quorum_leader(b, env), message, &fetch);
     b->observing = true;
     b->waking = false;
     b->asked_ns = sim_monotonic_ns(env);
@@ -38,8 +37,7 @@ static void ask_another(struct kafka_broker *b, struct sim_env *env)
 void kafka_observe_late(struct kafka_broker *b, struct sim_env *env)
 {
     if (b->observing) {
-        const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
-        sim_reconnect(env, sim_group_member_of(env, group, b->controller));
+        sim_reconnect(env, kafka_quorum_leader(b, env));
         ask_another(b, env);
     }
     kafka_observe(b, env);
@@ -60,8 +58,7 @@ void kafka_observe_resumed(struct kafka_broker *b, struct sim_env *env)
 
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node)
 {
-    const uint32_t group = (uint32_t)sim_setting(env, KAFKA_SET_CONTROLLERS);
-    if (!b->zk && node == sim_group_member_of(env, group, b->controller)) {
+    if (!b->zk && node == kafka_quorum_leader(b, env)) {
         ask_another(b, env);
         b->observing = false;
         sim_timer_set(env, b->timers + KAFKA_TIMER_OBSERVE,
@@ -182,13 +179,6 @@ void kafka_topic_changed(struct kafka_broker *b, struct sim_env *env, uint32_t n
 
 /* ---- Records ------------------------------------------------------------------------------- */
 
-/* A broker that has registered anew has closed its connections. */
-static void broker_restarted(struct kafka_broker *b, struct sim_env *env, uint32_t broker)
-{
-    b->fetchers[broker].waiting = false;
-    kafka_fetch_from(b, env, broker);
-}
-
 static void take_records(struct kafka_broker *b, struct sim_env *env, struct node_in *in)
 {
     uint32_t changed = 0;
@@ -214,7 +204,8 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
         } else if (change.record == KAFKA_RECORD_TOPIC) {
             topics_changed = true;
         } else if (change.registers && change.number != b->self) {
-            broker_restarted(b, env, change.number);
+            /* A broker that has registered anew has closed its connections. */
+            kafka_fetch_again(b, env, change.number);
         }
     }
     /* If several changes arrive at once, only the last one matters. */

@@ -51,8 +51,7 @@ static void find_coordinator(struct kafka_channel *c, struct sim_env *env)
     if (c->goal == KAFKA_TO_ANY_BROKER) {
         c->coordinator = any;
     } else if (any != SIM_NOBODY) {
-        uint8_t bytes[4];
-        struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+        struct kafka_out out = KAFKA_OUT(4);
         kafka_put32(&out, c->goal == KAFKA_TO_TRANSACTIONS);
         c->queried_ns = sim_monotonic_ns(env);
         send_to(c, env, any, KAFKA_FIND_COORDINATOR, (struct kafka_keyed){0}, &out);

@@ -28,8 +28,7 @@ static void back_off(struct kafka_consumer *c, struct sim_env *env, uint32_t par
 static void ask_for_offset(struct kafka_consumer *c, struct sim_env *env, uint32_t partition,
                            uint32_t broker)
 {
-    uint8_t bytes[16];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(16);
     if (c->positions[partition].after_ns > 0) { /* An earlier attempt has failed. */
         kafka_routes_doubt(&c->routes, env);
     }

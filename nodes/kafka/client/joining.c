@@ -118,8 +118,7 @@ void kafka_member_heartbeat(struct kafka_consumer *c, struct sim_env *env)
         send_consumer_heartbeat(c, env);
         return;
     }
-    uint8_t bytes[8];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(8);
     kafka_put64(&out, (int64_t)m->subscription.instance);
     kafka_channel_send(&m->channel, env, KAFKA_HEARTBEAT, m->id, m->generation, &out, 0);
 }

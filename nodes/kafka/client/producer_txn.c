@@ -19,8 +19,7 @@ static void observe_state(const struct kafka_producer *p, struct sim_env *env,
 /* Send a short request to the coordinator; false if the channel is not ready. */
 static bool ask(struct kafka_producer *p, struct sim_env *env, uint32_t message, int32_t field)
 {
-    uint8_t bytes[8];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(8);
     if (!kafka_channel_ready(&p->txn.channel, env)) {
         return false;
     }

@@ -17,6 +17,10 @@ struct kafka_out {
     bool full;        /* A field did not fit; it and all later ones are missing. */
 };
 
+/* A small message on the stack, which lasts until the end of the block. */
+#define KAFKA_OUT(size_bytes)                                                                      \
+    ((struct kafka_out){.bytes = (uint8_t[size_bytes]){0}, .capacity = (size_bytes)})
+
 static inline uint8_t *kafka_put_space(struct kafka_out *out, uint32_t size)
 {
     if (SIM_UNLIKELY(out->full || out->capacity - out->size < size)) {

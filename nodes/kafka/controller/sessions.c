@@ -120,8 +120,7 @@ static enum kafka_error try_register(struct kafka_controller *c, struct sim_env 
 void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
                             const struct sim_event *event)
 {
-    uint8_t bytes[20];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(20);
     struct node_in in = node_in(event->data, event->size_bytes);
     struct registration r;
     r.broker = (uint32_t)kafka_take32(&in);
@@ -208,8 +207,7 @@ static bool shut_down(struct kafka_controller *c, struct sim_env *env, uint32_t 
 void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event)
 {
-    uint8_t bytes[24];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(24);
     struct node_in in = node_in(event->data, event->size_bytes);
     struct heartbeat h;
     h.broker = (uint32_t)kafka_take32(&in);
@@ -251,8 +249,7 @@ void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
 void kafka_allocate_ids(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event)
 {
-    uint8_t bytes[4];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(4);
     struct node_in in = node_in(event->data, event->size_bytes);
     const uint32_t broker = (uint32_t)kafka_take32(&in);
     const int64_t epoch = kafka_take64(&in);

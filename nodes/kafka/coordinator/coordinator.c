@@ -204,8 +204,7 @@ static struct kafka_call take_call(const struct sim_event *event)
 void kafka_find_coordinator(struct kafka_broker *b, struct sim_env *env,
                             const struct sim_event *event)
 {
-    uint8_t bytes[4];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(4);
     struct kafka_call call = take_call(event);
     const uint32_t which = kafka_take32(&call.in) ? KAFKA_TRANSACTIONS_TOPIC : KAFKA_OFFSETS_TOPIC;
     const struct kafka_topic *topic = kafka_own_topic(&b->image, which);

@@ -239,8 +239,7 @@ void kafka_txn_replay(const struct kafka_context *x, struct node_in *record)
 static int grant(const struct kafka_context *x, struct kafka_txn *t, const struct kafka_call *call,
                  const struct kafka_transaction *next, struct node_in added)
 {
-    uint8_t bytes[16];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(16);
     kafka_put64(&out, next->producer);
     kafka_put32(&out, next->epoch);
     kafka_put32(&out, (int32_t)kafka_transaction_version(x->b, x->env));

@@ -50,8 +50,7 @@ static void ask_for_votes(struct kafka_quorum *q, struct sim_env *env)
     q->refused = 0;
     for (uint32_t i = 0; i < sim_group_size(env); i++) {
         if (is_other_voter(q, i)) {
-            uint8_t bytes[24];
-            struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+            struct kafka_out out = KAFKA_OUT(24);
             kafka_put32(&out, q->ballot.epoch);
             kafka_put32(&out, last.epoch);
             kafka_put64(&out, last.offset);
@@ -101,8 +100,7 @@ void kafka_quorum_vote_answered(struct kafka_quorum *q, struct sim_env *env,
 static void answer_vote(const struct kafka_quorum *q, struct sim_env *env, int32_t candidate,
                         enum kafka_error error, bool granted, bool pre)
 {
-    uint8_t bytes[20];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(20);
     kafka_put32(&out, error);
     kafka_put32(&out, q->ballot.epoch);
     kafka_put32(&out, q->ballot.leader);
@@ -155,8 +153,7 @@ void kafka_quorum_ballot_saved(struct kafka_quorum *q, struct sim_env *env)
 static void send_epoch(const struct kafka_quorum *q, struct sim_env *env, uint32_t node,
                        uint32_t message, int32_t rank)
 {
-    uint8_t bytes[12];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(12);
     kafka_put32(&out, q->ballot.epoch);
     kafka_put32(&out, q->ballot.leader);
     if (message == KAFKA_END_QUORUM_EPOCH) {

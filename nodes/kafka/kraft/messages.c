@@ -4,8 +4,7 @@
 void kafka_metadata_fetch_send(struct sim_env *env, uint32_t node, uint32_t message,
                                const struct kafka_metadata_fetch *fetch)
 {
-    uint8_t bytes[36];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(36);
     kafka_put32(&out, fetch->number);
     kafka_put32(&out, fetch->replica);
     kafka_put32(&out, (int32_t)fetch->directory);

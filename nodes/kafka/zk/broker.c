@@ -69,8 +69,7 @@ static void registration_read(struct kafka_broker *b, struct sim_env *env,
 static void try_shutdown(struct kafka_broker *b, struct sim_env *env)
 {
     struct kafka_zk_broker *z = b->zk;
-    uint8_t bytes[12];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(12);
     b->state = KAFKA_STOPPING;
     if (z->controller_node == SIM_NOBODY || !sim_setting(env, KAFKA_SET_CONTROLLED_SHUTDOWN) ||
         z->shutdown_attempts++ >= sim_setting(env, KAFKA_SET_SHUTDOWN_RETRIES)) {

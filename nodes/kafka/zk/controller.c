@@ -104,8 +104,7 @@ static void rebalance(struct kafka_controller *core, struct sim_env *env)
 static void shut_down(struct kafka_controller *core, struct sim_env *env,
                       const struct sim_event *event)
 {
-    uint8_t bytes[8];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(8);
     struct node_in in = node_in(event->data, event->size_bytes);
     const uint32_t broker = (uint32_t)kafka_take32(&in);
     const bool current =
