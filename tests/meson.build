@@ -220,48 +220,49 @@ if criterion_dep.found()
   endforeach
 endif
 if not get_option('core_only')
-  test('schema', find_program('python3'), args: [files('schema_check.py'), fallacy_exe],
+  python = find_program('/usr/bin/python3', 'python3') # tools/test says why.
+  test('schema', python, args: [files('schema_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: 'long', priority: 1, workdir: meson.project_source_root())
   test('reference', files('tools/reference'), args: '--check', protocol: 'tap', suite: 'short', env: tests_env)
   manual = [files('manual_check.py'), fallacy_exe]
-  test('manual', find_program('python3'), args: manual, protocol: 'tap', timeout: 240,
+  test('manual', python, args: manual, protocol: 'tap', timeout: 240,
     suite: ['medium', 'plain'], env: tests_env)
-  test('manual_long', find_program('python3'), args: manual + ['--long'], protocol: 'tap', timeout: 600,
+  test('manual_long', python, args: manual + ['--long'], protocol: 'tap', timeout: 600,
     suite: 'long', priority: 1, env: tests_env)
-  test('untidy', find_program('python3'), args: files('untidy_check.py'), protocol: 'tap', suite: 'short',
+  test('untidy', python, args: files('untidy_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
-  test('evidence', find_program('python3'), args: files('evidence_check.py'), protocol: 'tap', suite: 'short',
+  test('evidence', python, args: files('evidence_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
-  test('history_evidence', find_program('python3'), args: files('consistency/history_check.py'),
+  test('history_evidence', python, args: files('consistency/history_check.py'),
     protocol: 'tap', suite: 'short', timeout: 120, env: tests_env)
-  test('released', find_program('python3'), args: [files('released_check.py'), meson.project_build_root()],
+  test('released', python, args: [files('released_check.py'), meson.project_build_root()],
     protocol: 'tap', suite: ['long', 'plain'], timeout: 900, priority: 2, env: tests_env)
   servers = [files('servers/servers_check.py'), fallacy_exe]
-  test('servers', find_program('python3'), args: servers, protocol: 'tap', timeout: 600,
+  test('servers', python, args: servers, protocol: 'tap', timeout: 600,
     suite: ['medium', 'plain'], priority: 1, env: tests_env)
   # These need no release that Go must build. tests/servers/fetch names the same three bugs.
   sample = ['bug_etcd_14370', 'bug_redis_11004', 'bug_zookeeper_2332', 'every_bug', 'etcd_swarm', 'redis_loses',
             'zookeeper_elects', 'kafka_elects', 'nats_is']
-  test('servers_long', find_program('python3'), args: servers + ['--long'] + sample, protocol: 'tap',
+  test('servers_long', python, args: servers + ['--long'] + sample, protocol: 'tap',
     timeout: 900, suite: 'long', priority: 2, env: tests_env)
-  test('servers_release', find_program('python3'), args: servers + ['--long'], protocol: 'tap', timeout: 1800,
+  test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
     suite: 'release', priority: 2, env: tests_env)
-  test('debugger', find_program('python3'), args: [files('debugger_check.py'), fallacy_exe],
+  test('debugger', python, args: [files('debugger_check.py'), fallacy_exe],
     protocol: 'tap', suite: ['long', 'plain'], timeout: 120, workdir: meson.project_source_root())
-  test('setup', find_program('python3'), args: files('setup_check.py'), protocol: 'tap', suite: 'short')
-  test('layout', find_program('python3'), args: files('layout_check.py'), protocol: 'tap', suite: 'short')
-  test('measures_check', find_program('python3'), args: [files('measures_check.py'), fallacy_exe],
+  test('setup', python, args: files('setup_check.py'), protocol: 'tap', suite: 'short')
+  test('layout', python, args: files('layout_check.py'), protocol: 'tap', suite: 'short')
+  test('measures_check', python, args: [files('measures_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
-  test('kafka_agreement', find_program('python3'), args: [files('kafka/agreement_check.py'), fallacy_exe],
+  test('kafka_agreement', python, args: [files('kafka/agreement_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
-  test('kafka_simulated', find_program('python3'), args: [files('kafka/simulated_check.py'), fallacy_exe],
+  test('kafka_simulated', python, args: [files('kafka/simulated_check.py'), fallacy_exe],
     protocol: 'tap', timeout: 300, suite: ['medium', 'plain'], env: tests_env)
   verify = [files('kafka/verify_check.py'), fallacy_exe]
-  test('kafka_verify_command', find_program('python3'), args: verify, protocol: 'tap', suite: 'short',
+  test('kafka_verify_command', python, args: verify, protocol: 'tap', suite: 'short',
     env: tests_env)
-  test('kafka_verify_long', find_program('python3'), args: verify + ['--long'], protocol: 'tap', timeout: 900,
+  test('kafka_verify_long', python, args: verify + ['--long'], protocol: 'tap', timeout: 900,
     suite: 'release', priority: 2, env: tests_env)
-  test('golden_text', find_program('python3'), args: [files('golden_text.py'), fallacy_exe],
+  test('golden_text', python, args: [files('golden_text.py'), fallacy_exe],
     protocol: 'tap', suite: ['short', 'plain'], env: tests_env)
 endif
 subdir('portable')
