@@ -8,8 +8,9 @@ import argparse
 import difflib
 import re
 import subprocess
-import sys
 from pathlib import Path
+
+import tap
 
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "tests/golden/text"
@@ -42,27 +43,25 @@ def transcript(program: Path, scenario: str) -> str:
     return text
 
 
-def main() -> int:
+def compare(program: Path, scenario: str, rewrite: bool) -> tap.Result:
+    path = FOLDER / f"{Path(scenario).name}.txt"
+    text = transcript(program, scenario)
+    if rewrite:
+        path.write_text(text)
+    expected = path.read_text() if path.exists() else ""
+    if text == expected:
+        return scenario, []
+    diff = difflib.unified_diff(expected.split("\n"), text.split("\n"), path.name, "printed", lineterm="")
+    return scenario, [*diff, "If intended: python3 tests/golden_text.py build/fallacy --rewrite"]
+
+
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("program", type=Path)
     parser.add_argument("--rewrite", action="store_true")
     arguments = parser.parse_args()
-    failures = 0
-    print(f"1..{len(SCENARIOS)}")
-    for number, scenario in enumerate(SCENARIOS, 1):
-        path = FOLDER / f"{Path(scenario).name}.txt"
-        text = transcript(arguments.program.resolve(), scenario)
-        if arguments.rewrite:
-            path.write_text(text)
-        expected = path.read_text() if path.exists() else ""
-        print(f"{'ok' if text == expected else 'not ok'} {number} - {scenario}")
-        if text != expected:
-            failures += 1
-            lines = expected.splitlines(keepends=True), text.splitlines(keepends=True)
-            sys.stderr.writelines(difflib.unified_diff(*lines, path.name, "printed"))
-            print("If intended: python3 tests/golden_text.py build/fallacy --rewrite", file=sys.stderr)
-    return 1 if failures else 0
+    tap.report(compare(arguments.program.resolve(), scenario, arguments.rewrite) for scenario in SCENARIOS)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -10,8 +10,9 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
-import traceback
 from pathlib import Path
+
+import tap
 
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = sys.argv[1]
@@ -617,20 +618,5 @@ def test_a_far_follower_gets_a_snapshot():
     assert any(row[1:3] == ["n3", "commit"] and float(row[0]) > 5 for row in rows)
 
 
-def main():
-    tests = [(name, test) for name, test in globals().items() if name.startswith("test_")]
-    failed = 0
-    print(f"1..{len(tests)}")
-    for number, (name, test) in enumerate(tests, 1):
-        try:
-            test()
-            print(f"ok {number} {name[5:]}")
-        except AssertionError:
-            failed += 1
-            print(f"not ok {number} {name[5:]}")
-            print("".join(f"# {line}\n" for line in traceback.format_exc().splitlines()[-4:]), end="")
-    return failed > 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    tap.report(tap.attempt(name, test) for name, test in dict(globals()).items() if name.startswith("test_"))

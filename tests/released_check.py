@@ -18,14 +18,15 @@ import struct
 import subprocess
 import sys
 import tempfile
-import traceback
 import urllib.parse
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent / "tools"))
 import surface  # noqa: E402
+import tap  # noqa: E402
 
 BUILD = surface.Build(Path(sys.argv[1]).resolve())
 RELEASES = sorted(path.stem for path in surface.DATA.glob("*.txt"))
@@ -595,21 +596,15 @@ def names_that_sqlite_would_interpret(_):
         assert table(f"'{name}'", "over_seeds")[0]["met"] == "1"
 
 
-def main():
-    print(f"1..{len(TESTS)}")
-    for number, (function, release) in enumerate(TESTS, 1):
+def results():
+    for function, release in TESTS:
         with tempfile.TemporaryDirectory() as scratch:
             folder = Path(scratch) / "files"
             shutil.copytree(BUILD.folder / "tests" / f"released-{release}", folder)
             os.chdir(folder)
-            try:
-                function(release)
-                print(f"ok {number} {function.__name__}, {release}", flush=True)
-            except (AssertionError, subprocess.CalledProcessError, sqlite3.Error, ValueError):
-                print(f"not ok {number} {function.__name__}, {release}")
-                print("".join(f"# {line}\n" for line in traceback.format_exc().splitlines()), end="")
+            yield tap.attempt(f"{function.__name__}, {release}", partial(function, release))
             folder.chmod(0o755)
             os.chdir("/")
 
 
-main()
+tap.report(results())

@@ -12,6 +12,8 @@ import re
 import subprocess
 import sys
 
+import tap
+
 try:
     import jsonschema
 except ImportError:
@@ -71,7 +73,7 @@ def mutants(tree):
         for i in range(4):
             value = VALUES[(number * 4 + i) % len(VALUES)]
             yield f"{where} = {json.dumps(value)}", changed(
-                tree, path, lambda parent, key: parent.__setitem__(key, value))
+                tree, path, lambda parent, key, value=value: parent.__setitem__(key, value))
 
 
 def problem(program, validator, mutant):
@@ -95,14 +97,9 @@ def main():
     with open("tests/fuzz/every_key.json", encoding="utf-8") as file:
         good = json.load(file)
     texts = [("unchanged", good)] + list(mutants(good))[::1 if "--all" in sys.argv else 7]
-    failed = 0
-    for what, mutant in texts:
-        said = problem(sys.argv[1], validator, mutant)
-        failed += said is not None
-        if said:
-            print(f"# {what}: {said}")
-    print("1..1")
-    print(f"{'not ok' if failed else 'ok'} 1 - the schema and the program agree on {len(texts)} texts")
+    said = [(what, problem(sys.argv[1], validator, mutant)) for what, mutant in texts]
+    problems = [f"{what}: {text}" for what, text in said if text]
+    tap.report([(f"the schema and the program agree on {len(texts)} texts", problems)])
 
 
 main()

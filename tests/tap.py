@@ -27,17 +27,21 @@ def report(results: Iterable[Result]) -> NoReturn:
     sys.exit(failed or count == 0)
 
 
+def attempt(name: str, test: Callable[[], object]) -> Result:
+    try:
+        test()
+    except Skip as why:
+        return f"{name} # SKIP {why}", []
+    except Exception:
+        return name, [traceback.format_exc()]
+    return name, []
+
+
 def outcomes(names: Mapping[str, Callable[[], object]], prefix: str) -> Iterator[Result]:
     for name in [name for name in names if name.startswith(prefix)]:
         with tempfile.TemporaryDirectory() as folder:
             os.chdir(folder)
-            try:
-                names[name]()
-                yield name, []
-            except Skip as why:
-                yield f"{name} # SKIP {why}", []
-            except Exception:
-                yield name, [traceback.format_exc()]
+            yield attempt(name, names[name])
 
 
 def run(names: Mapping[str, Callable[[], object]], prefix: str = "test_") -> NoReturn:

@@ -11,6 +11,8 @@ import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import tap  # noqa: E402
 from record import agrees  # noqa: E402
 
 FOLDER = Path(__file__).parent / "real"
@@ -43,9 +45,5 @@ def compare(file, real):
 assert [agrees("gap_s", model, [8, 9]) for model in (6, 10.7, 11)] == [False, True, False]
 assert [agrees("lost", model, [5, 5, 5, 26]) for model in (1, 10, 11)] == [False, True, False]
 measured = json.loads((FOLDER / "measured.json").read_text())
-results = [(ok, f"{name}, {text}") for name, real in measured.items()
-           for ok, text in compare(FOLDER / f"{name}.json", real)]
-print(f"1..{len(results)}")
-for number, (ok, text) in enumerate(results, 1):
-    print(f"{'ok' if ok else 'not ok'} {number} - {text}")
-sys.exit(not all(ok for ok, _ in results))
+tap.report((f"{name}, {text}", [] if ok else ["They differ."]) for name, real in measured.items()
+           for ok, text in compare(FOLDER / f"{name}.json", real))

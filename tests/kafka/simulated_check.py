@@ -12,8 +12,11 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
+from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import tap  # noqa: E402
 from record import DATA, agrees, scenario_file  # noqa: E402
 
 PROGRAM, *WANTED = sys.argv[1:]
@@ -50,21 +53,20 @@ def rows(file, kafka):
             yield name, agrees(name, model, kafka[name]), f"Kafka {kafka[name]}, model {model:g}"
 
 
-def main():
+def results():
     lines = DATA.with_name("differences.txt").read_text().splitlines()
     known = {words[0]: set(words[1:]) for words in (line.split("#")[0].split() for line in lines) if words}
     data = json.loads(DATA.read_text())
     # agreement_check.py has the experiments of real/, which are slow.
     data = {name: data[name] for name in WANTED or data if WANTED or "/real/" not in name}
-    print(f"1..{len(data)}")
     with tempfile.TemporaryDirectory() as folder:
-        for number, (name, kafka) in enumerate(data.items(), 1):
+        for name, kafka in data.items():
             found = list(rows(scenario_file(name, folder), kafka))
-            differing = {row for row, ok, _ in found if not ok}
-            print(f"{'ok' if differing == known.get(name, set()) else 'not ok'} {number} - {name}")
             for row, ok, text in found:
                 if WANTED or not ok:
-                    print(f"# {row} {'agrees' if ok else 'differs'}: {text}")
+                    print(f"# {name}: {row} {'agrees' if ok else 'differs'}: {text}")
+            wrong = {row for row, ok, _ in found if not ok} ^ known.get(name, set())
+            yield name, [f"differences.txt is wrong about {row}" for row in sorted(wrong)]
 
 
-main()
+tap.report(results())

@@ -10,13 +10,13 @@ import shutil
 import sqlite3
 import subprocess
 import sys
-import tempfile
-import traceback
 from functools import partial
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import corpus  # noqa: E402
+import tap  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(sys.argv[1]).resolve()
@@ -24,16 +24,12 @@ TOY = str(ROOT / "tests/servers/toy")
 POWER_CUT = [{"at": "2s", "crash": "n", "for": "500ms"}]
 
 
-class Skip(Exception):
-    pass
-
-
 def fallacy(*words, code=0, **environment):
     done = subprocess.run([PROGRAM, *map(str, words)], capture_output=True, text=True, timeout=900,
                           env={**os.environ, **environment}, check=False)
     output = done.stdout if "--json" in words else done.stdout + done.stderr
     if "real servers cannot run here" in done.stderr:
-        raise Skip(done.stderr.strip())
+        raise tap.Skip(done.stderr.strip())
     assert done.returncode == code, f"{words}: exit code {done.returncode}\n{done.stdout[:3000]}{done.stderr}"
     return json.loads(output) if "--json" in words else output
 
@@ -42,7 +38,7 @@ def need(product, version=None):
     releases = fallacy("servers", "list", "--json")["releases"]
     of_product = [each for each in releases if each["product"] == product]
     if not any(each["version"] == version if version else each["default"] for each in of_product):
-        raise Skip(f"{product} {version or '(default)'} is not in the cache")
+        raise tap.Skip(f"{product} {version or '(default)'} is not in the cache")
 
 
 def scenario(config, **keys):
@@ -591,20 +587,7 @@ def long_every_bug_is_listed():
 def main():
     prefix = "long_" if "--long" in sys.argv else "test_"
     wanted = [word for word in sys.argv[2:] if word != "--long"] or [""]
-    tests = [(name, test) for name, test in globals().items()
-             if name.startswith(prefix) and any(word in name for word in wanted)]
-    print(f"1..{len(tests)}")
-    for number, (name, test) in enumerate(tests, 1):
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                test()
-                print(f"ok {number} - {name}", flush=True)
-            except Skip as why:
-                print(f"ok {number} - {name} # SKIP {why}", flush=True)
-            except Exception:
-                print(f"not ok {number} - {name}", flush=True)
-                traceback.print_exc()
+    tap.run({name: test for name, test in globals().items() if any(word in name for word in wanted)}, prefix)
 
 
 main()
