@@ -208,10 +208,11 @@ bool confirm_run(struct runner *runner, const struct confirm_request *request,
     return good && counts[CONFIRM_ITSELF].runs > 0;
 }
 
-bool confirm_plan(struct runner *runner, const struct sim_plan *plan, const char *check,
-                  struct confirm_count *count)
+bool confirm_plan(struct runner *runner, const struct sim_plan *plan,
+                  const struct confirm_request *original, struct confirm_count *count)
 {
-    const struct confirm_request request = {.plan = plan, .seed = plan->seed, .check = check};
-    runner->hunted = check;
+    const struct confirm_request request = {
+        .plan = plan, .seed = plan->seed, .check = original->check, .failure = original->failure};
+    runner->hunted = request.check;
     return run_itself(runner, &request, plan, count);
 }

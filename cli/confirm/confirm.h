@@ -41,8 +41,9 @@ struct confirm_count {
 SIM_NODISCARD bool confirm_run(struct runner *runner, const struct confirm_request *request,
                                struct confirm_count counts[CONFIRM_KIND_COUNT], struct gaps *gaps);
 
-/* Run one plan with its own seed, and count it. */
+/* Run one plan with its own seed, and count it by the check and failure of `original`. */
 SIM_NODISCARD bool confirm_plan(struct runner *runner, const struct sim_plan *plan,
-                                const char *check, struct confirm_count *count);
+                                const struct confirm_request *original,
+                                struct confirm_count *count);
 
 #endif

@@ -106,7 +106,7 @@ static bool load_shrunk(const struct confirm_words *w, const char *file, struct 
 }
 
 /* Run the scenario shrunk by the program without the fix in this program. */
-static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *present,
+static void judge_shrunk(const struct confirm_words *w, const struct confirm_request *request,
                          const struct before *before, struct failure *failure,
                          struct confirm_count *now)
 {
@@ -121,10 +121,10 @@ static void judge_shrunk(const struct confirm_words *w, const struct sim_plan *p
     if (before_shrink(before, failure->how.check.text, file)) {
         const bool loaded = load_shrunk(w, file, &scenario);
         if (loaded) {
-            take_bugs(&scenario.plan, present);
+            take_bugs(&scenario.plan, request->plan);
         }
         if (loaded && runner_init(&runner, &scenario.plan) &&
-            confirm_plan(&runner, &scenario.plan, failure->how.check.text, now)) {
+            confirm_plan(&runner, &scenario.plan, request, now)) {
             failure->known[CONFIRM_SHRUNK] = true;
             failure->counts[CONFIRM_SHRUNK] = (struct confirm_count){.runs = 1, .violated = 1};
         }
@@ -374,7 +374,7 @@ static int confirm(const struct confirm_words *w, const struct scenario *scenari
             before_count_futures(before, failure);
         }
         if (before->program && (!recorded || fits_shrunk(&w->sets))) {
-            judge_shrunk(w, &scenario->plan, before, failure, &now[CONFIRM_SHRUNK]);
+            judge_shrunk(w, &request, before, failure, &now[CONFIRM_SHRUNK]);
         }
         code = verdict_of(failure, now) == FIXED ? EXIT_MET : EXIT_UNMET;
         if (!w->json) {
