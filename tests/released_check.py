@@ -20,7 +20,7 @@ import sys
 import tempfile
 import urllib.parse
 from contextlib import closing
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -76,10 +76,14 @@ def listed(release):
 # ---- What was written against a release ----------------------------------------------------------
 
 
+@cache
+def present():
+    return surface.surface(BUILD, Path("now").resolve())
+
+
 @each_release
 def every_surface_is_still_there(release):
-    now = surface.surface(BUILD, Path("now").resolve())
-    missing = {line for line in listed(release) - now if not line.startswith(("c ", "macro "))}
+    missing = {line for line in listed(release) - present() if not line.startswith(("c ", "macro "))}
     for line in [line for line in missing if line.startswith("path ")]:  # It may have been renamed.
         if BUILD.run(f"compile {line.split()[1]} --out /dev/null", BUILD.source).returncode == 0:
             missing.remove(line)
@@ -256,7 +260,7 @@ def every_command_takes_every_scenario(_):
 
 @each_release
 def scenarios_histories_clusters_and_links_load(release):
-    for file in Path("catalogue").glob("*.json"):
+    for file in sorted(Path("catalogue").glob("*.json"))[::10]:  # The next test runs them all.
         run(0, f"compile {file} --out x.plan")
     run((0, 1), "run shrunk.json")
     run(0, "check history.edn --initial 0")

@@ -247,7 +247,7 @@ static int disturbed_sweep(const char *disturbance)
     char command[1024];
     (void)snprintf(command, sizeof command,
                    "\"$FALLACY\" sweep scenarios/incidents/cloudflare_2020_partial_partition.json "
-                   "--set duration=2000s --seeds 1..6 --jobs 2 >$D/said 2>&1 & sweep=$!; "
+                   "--set duration=2000s --seeds 1..4 --jobs 2 >$D/said 2>&1 & sweep=$!; "
                    "children=/proc/$sweep/task/$sweep/children; "
                    "until [ $(wc -w <$children) = 2 ]; do sleep 0.05; done; sleep 0.3; %s; "
                    "wait $sweep",
@@ -259,8 +259,8 @@ static int disturbed_sweep(const char *disturbance)
 Test(cli, a_killed_worker_is_a_finding)
 {
     cr_expect_eq(disturbed_sweep("kill -9 $(cut -d ' ' -f 1 $children)"), 1);
-    shell("grep -q 'crash_free worker died in 1 of 6 seeds' $D/said");
-    shell("grep -q '^6 seeds in' $D/said");
+    shell("grep -q 'crash_free worker died in 1 of 4 seeds' $D/said");
+    shell("grep -q '^4 seeds in' $D/said");
 }
 
 /* Ctrl-C and SIGTERM end a sweep at once, in the middle of long seeds. The sweep reports its

@@ -267,13 +267,22 @@ def test_a_write_in_doubt_is_not_repeated():
 # ---- Commands
 
 
-def test_a_failure_is_shrunk_explained_and_confirmed():
+def record_a_failed_restart():
     faults = [{"at": "500ms", "pause": "n", "for": "100ms"}, *POWER_CUT]
     file = toy("fails_at_restart", faults=faults, checks=["starts_again"], clients=[], settle="1s")
     fallacy("run", file, "--trust", "--out", "r.db", code=1)
+    return file
+
+
+def test_a_failure_is_explained():
+    record_a_failed_restart()
     assert "panic: cannot read the log" in fallacy("explain", "r.db", "--trust")
     points = fallacy("explain", "r.db", "--trust", "--inevitable", "--branches", 2, "--json")["inevitable"]
     assert points["points"][0]["violated"] == 2, points
+
+
+def long_a_failure_is_shrunk_and_confirmed():
+    file = record_a_failed_restart()
     fallacy("shrink", file, "--trust", "--out", "small.json",
             "--set", 'nodes[0].config.command="/usr/bin/python3 -B -S {product}/toy_server.py {arguments}"')
     assert len(json.loads(Path("small.json").read_text())["faults"]) <= 2
@@ -516,7 +525,8 @@ def long_etcd_never_serves_after_a_kill_in_its_first_start():
     need("etcd", "3.6.17")
     file = ROOT / "scenarios/servers/etcd_killed_in_first_start.json"
     assert run(file)["verdicts"]["liveness"] == "stuck"
-    later = run(file, "--set", 'faults[0].at="1s"', "--set", "expect.liveness=holds")
+    later = run(file, "--set", 'faults[0]={"at": "1s", "kill": "n", "for": "100ms"}',
+                "--set", "expect.liveness=holds")
     assert later["verdicts"]["liveness"] == "holds"
 
 
