@@ -187,17 +187,17 @@ endif
 # The suites short, medium, long and release are the tiers of ./check. The sanitizers run the first two, but
 # not those marked plain, because other tests run the same code under them. Those marked slow run under them
 # only for a release.
-suites = {'implications': ['medium', 'plain'], 'snapshots': ['long', 'slow']}
-foreach name : ['election_figures', 'long_runs', 'txn_brute']
+suites = {'implications': ['medium', 'plain'], 'snapshots': ['long', 'slow'], 'election_figures': 'release'}
+foreach name : ['long_runs', 'txn_brute']
   suites += {name: 'long'}
 endforeach
-foreach name : ['bugs', 'causal', 'check_consistency', 'cli_files', 'course', 'kafka_bugs',
-                'kafka_questions', 'ladder', 'libraft', 'loader_alloc', 'plugin', 'process',
-                'recording_damage', 'released_plans', 'sequential', 'shrink', 'shrink_command', 'stream_linux',
-                'world', 'world_trace', 'write']
+foreach name : ['cli_files', 'kafka_guarantees', 'kafka_inputs', 'linearizable',
+                'loader_alloc', 'orders', 'plugin', 'process', 'recording_damage', 'shrink', 'world_trace', 'write']
   suites += {name: 'medium'}
 endforeach
-foreach name : ['cli_stop', 'hunt', 'maelstrom', 'supervisor']
+foreach name : ['bugs', 'causal', 'check_consistency', 'cli_stop', 'course', 'hunt', 'kafka_bugs',
+                'kafka_questions', 'ladder', 'libraft', 'maelstrom', 'released_plans', 'sequential',
+                'shrink_command', 'stream_linux', 'supervisor', 'world']
   suites += {name: ['medium', 'slow']}
 endforeach
 # There are many programs to link, and gold takes a third of the time.
@@ -210,11 +210,11 @@ if criterion_dep.found()
       dependencies: deps + [criterion_dep], link_args: tests_link_args,
       override_options: ['optimization=0']) # Compiling them takes longer than running them.
     test(name, exe, protocol: 'tap', args: ['--tap'], timeout: 240, suite: suites.get(name, 'short'),
-      priority: name in suites ? 1 : 0,
+      priority: name in suites or name in ['catalogue', 'cli'] ? 1 : 0,
       workdir: meson.project_source_root(), env: tests_env)
     if name == 'process' # The same where the supervisor is unavailable.
       test('process_preload', find_program('env'), protocol: 'tap',
-        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: ['medium', 'slow'],
+        args: ['FALLACY_PRELOAD=1', exe, '--tap'], timeout: 240, suite: ['medium', 'slow'], priority: 1,
         workdir: meson.project_source_root(), env: tests_env)
     endif
   endforeach
@@ -226,9 +226,9 @@ if not get_option('core_only')
   test('reference', files('tools/reference'), args: '--check', protocol: 'tap', suite: 'short', env: tests_env)
   manual = [files('manual_check.py'), fallacy_exe]
   test('manual', python, args: manual, protocol: 'tap', timeout: 240,
-    suite: ['medium', 'plain'], env: tests_env)
+    suite: ['medium', 'plain'], priority: 1, env: tests_env)
   test('manual_long', python, args: manual + ['--long'], protocol: 'tap', timeout: 600,
-    suite: 'long', priority: 1, env: tests_env)
+    suite: 'release', priority: 1, env: tests_env)
   test('untidy', python, args: files('untidy_check.py'), protocol: 'tap', suite: 'short',
     timeout: 120, env: tests_env)
   test('evidence', python, args: files('evidence_check.py'), protocol: 'tap', suite: 'short',
@@ -248,15 +248,15 @@ if not get_option('core_only')
   test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
     suite: 'release', priority: 2, env: tests_env)
   test('debugger', python, args: [files('debugger_check.py'), fallacy_exe],
-    protocol: 'tap', suite: ['long', 'plain'], timeout: 120, workdir: meson.project_source_root())
+    protocol: 'tap', suite: ['long', 'plain'], timeout: 120, priority: 1, workdir: meson.project_source_root())
   test('setup', python, args: files('setup_check.py'), protocol: 'tap', suite: 'short')
   test('layout', python, args: files('layout_check.py'), protocol: 'tap', suite: 'short')
   test('measures_check', python, args: [files('measures_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], priority: 1, env: tests_env)
   test('kafka_agreement', python, args: [files('kafka/agreement_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 240, suite: ['medium', 'plain'], priority: 1, env: tests_env)
   test('kafka_simulated', python, args: [files('kafka/simulated_check.py'), fallacy_exe],
-    protocol: 'tap', timeout: 300, suite: ['medium', 'plain'], env: tests_env)
+    protocol: 'tap', timeout: 300, suite: ['medium', 'plain'], priority: 1, env: tests_env)
   verify = [files('kafka/verify_check.py'), fallacy_exe]
   test('kafka_verify_command', python, args: verify, protocol: 'tap', suite: 'short',
     env: tests_env)
