@@ -63,7 +63,9 @@ const struct command commands[] = {
         {"shard", "I/N", "search only part I of N of the seeds, as in sweep"},
         JOBS, SET, CODE, JSON),
      LINES("The scenario needs only \"nodes\". Each seed draws the faults, the clients, the sizes and "
-            "the settings that the scenario leaves open, within what the node kinds promise to survive.",
+            "the settings that the scenario leaves open, within what the node kinds promise to survive. "
+            "To try it, save {\"nodes\": [{\"kind\": \"raft\", \"name\": \"n\", \"count\": 3, \"bugs\": "
+            "[\"R07_ack_before_fsync\"]}]}.",
         "Each finding is saved as a file for `test`, with a shrunk scenario, an explanation and a "
             "page. That takes time in addition to --for. Ctrl-C keeps the failing run of each finding.",
         "The exit code is 1 if there is a finding or a fault was never tested, and 2 if the system "
@@ -74,7 +76,7 @@ const struct command commands[] = {
      OPTIONS({"shard", "I/N", "run only part I of N of the files, as in sweep"}, JOBS, SET,
         {"junit", "FILE.xml", "write a JUnit report"}, CODE, JSON),
      LINES("`hunt` and `shrink --test` write such tests. Each file names its own seeds, and a folder "
-            "stands for its .json files.",
+            "stands for all .json files below it. --set 'nodes[0].bugs=[]' switches a planted bug off.",
         "The exit code is 1 if a test fails, or no longer reaches the situation that it tests."),
      NULL, command_sweep},
     {running, "sweep", "SCENARIO --seeds A..B [OPTION]...",
@@ -155,7 +157,7 @@ const struct command commands[] = {
      "Checks a fix by repeating the failed run and 40 variants.",
      OPTIONS({"before", "PROGRAM", "a build of fallacy without the fix, for comparison; it also "
             "finds and shrinks the failure of a SCENARIO"},
-        SEED, {"check", "NAME", "the check that was violated (default: the first)"},
+        SEED, {"check", "NAME", "the check that was violated (default: the first that was not expected)"},
         {"at", "TIME", "time of the violation, if no recording or --before gives it"},
         {"futures", "N", "number of variants (default: 40)"},
         {"set", "PATH=VALUE", "change a value of the scenario; with FILE.db, this change is the "
@@ -165,7 +167,7 @@ const struct command commands[] = {
             "slightly different times. If they pass, longer runs look for a delayed failure.",
         "With the recording of a sweep, it confirms each seed that violated a check, and stops at "
             "the first that is not fixed. --seed chooses one of them; --json needs it.",
-        "The exit code is 0 only for the result Fixed. It is 1 if a run still violates the check, "
+        "The exit code is 0 only for the result Fixed. It is 1 if a run still violates the check, in the same way or another (Replaced), "
             "if too few runs tested it, or if this version never showed the failure. It is 2 if "
             "the recording has no violation."),
      LINES("run scenarios/bugs/R07_ack_before_fsync.json --out failure.db",

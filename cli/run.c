@@ -83,12 +83,11 @@ struct run_result {
     uint64_t wall_ns;
     bool verdicts_met;
     struct gaps gaps;
-    bool conclusive; /* It has no gaps but those that the scenario accepts. */
-    bool met;        /* Both. */
-    bool differs;    /* From an earlier run with the same seed. */
-    bool stopped;    /* Stopped early. */
-    bool partial;    /* Stopped, or at a limit without a violation: an older recording is kept. */
-    bool recorded;   /* Completely. */
+    bool met;      /* Both. */
+    bool differs;  /* From an earlier run with the same seed. */
+    bool stopped;  /* Stopped early. */
+    bool partial;  /* Stopped, or at a limit without a violation: an older recording is kept. */
+    bool recorded; /* Completely. */
 };
 
 /* The detail of an unknown verdict names the limit, but a run may have no such verdict. */
@@ -161,8 +160,7 @@ static void print_result(const struct run_request *request, const struct scenari
         printf("Stopped by %s before the end.\n", interrupt_name());
     } else {
         printf("%s%s.%s\n", result->met ? COLOUR_BOLD : COLOUR_RED,
-               evidence_conclusion(result->verdicts_met, result->conclusive, &result->gaps),
-               COLOUR_OFF);
+               evidence_conclusion(result->verdicts_met, &result->gaps), COLOUR_OFF);
     }
     print_limit(world);
     if (!result->stopped && has_races(&scenario->plan)) {
@@ -196,6 +194,7 @@ static void record_result(const struct recorder *recorder, const struct run_resu
     if (recorder->recording && r->partial) {
         (void)!recording_stop_run(recorder->recording, r->world, r->wall_ns);
     } else if (recorder->recording) {
+        recording_add_gaps(recorder->recording, &r->gaps);
         (void)!recording_finish_run(recorder->recording, r->world, r->met, r->wall_ns);
     }
 }
@@ -253,8 +252,8 @@ static int run_recorded(const struct run_request *request, const struct scenario
     }
     result.partial = result.stopped || end == RUNNER_IMPOSSIBLE;
     result.verdicts_met = end != RUNNER_IMPOSSIBLE && outcome_met(world);
-    result.conclusive = evidence_gaps_of_run(scenario, world, &result.gaps);
-    result.met = result.verdicts_met && result.conclusive;
+    evidence_gaps_of_run(scenario, world, &result.gaps);
+    result.met = result.verdicts_met && !result.gaps.inconclusive;
     result.differs = request->twice && !result.stopped && sim_world_hash(world) != expected_hash;
     record_result(&recorder, &result);
     const bool closed = recorder_close(&recorder, !result.partial);

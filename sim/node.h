@@ -201,6 +201,9 @@ void sim_reply_words(struct sim_env *env, uint32_t client, uint64_t sequence,
 /* Publish a fact: `fact` is an index into the kind's facts. Unchanged values cost nothing. */
 void sim_publish(struct sim_env *env, uint32_t fact, int64_t value);
 
+/* Report that the node does not carry out the command of the current event. */
+void sim_refuse_command(struct sim_env *env);
+
 /* Report that the state machine applied log entry `index`, before it applies the next one.
  * `operation` is the entry's (NULL for the protocol's own entries). `took_effect` is false for a
  * duplicate, whose (client, sequence) was applied before. */

@@ -59,6 +59,7 @@ def judged(file, *gaps, code):
     for words in (["run", file], ["sweep", file, "--seeds", "1..3", "--junit", "sweep.xml"]):
         text, result = fallacy(*words, code=code), fallacy(*words, "--json", code=code)
         assert_gaps(text, result, gaps)
+        assert all(gap["accepted"] for gap in result["gaps"]) == (code == 0), result["gaps"]
         assert result["met"] == (code == 0) and ("Inconclusive" in text) == (code == 1), text
         assert not gaps or "Every expectation was met" not in text, text
     words = ["test", save(json.loads(Path(file).read_text()), seeds=3), "--junit", "test.xml"]
@@ -82,6 +83,11 @@ def test_a_run_with_evidence_has_no_gap():
 def test_no_check_was_tested():
     judged(raft(checks=["snapshot_safety"]), ("nothing_tested", "no check was tested"), code=1)
     judged(raft(checks=[]), ("nothing_tested", "no check was on"), code=0)
+
+
+def test_crash_free_is_evidence_only_if_it_is_the_only_check():
+    judged(raft(checks=["crash_free"]), code=0)
+    judged(raft(checks=["crash_free", "snapshot_safety"]), ("nothing_tested", "no check was tested"), code=1)
 
 
 def test_no_operation_succeeded():
@@ -110,8 +116,10 @@ def test_a_limit_may_state_the_evidence():
     gap = ("nothing_tested", "no operation of n succeeded")
     judged(raft(faults=[CUT_OFF], expect={"operations_ok": 0}), gap, code=0)
     judged(raft(faults=[CUT_OFF], expect_over_seeds={"operations_ok": {"max": "<= 0"}}), gap, code=0)
-    judged(raft(faults=[CUT_OFF], expect={"messages_sent": ">= 1"}), gap, code=0)
-    judged(raft(faults=[CUT_OFF], expect={"messages_sent": "<= 100000"}), gap, code=1)
+    writers = [{**CLIENTS, "operations": {"write": 1}, "attempts": 1}]
+    judged(raft(faults=[CUT_OFF], clients=writers, expect={"write_success": "<= 5%"}), gap, code=0)
+    for expect in ({"operations_ok": "<= 1000"}, {"messages_sent": ">= 1"}, {"messages_sent": "<= 100000"}):
+        judged(raft(faults=[CUT_OFF], expect=expect), gap, code=1)
 
 
 def test_another_system_gives_no_evidence():
@@ -128,14 +136,91 @@ def test_a_fault_never_took_effect():
     ]:
         judged(raft(faults=faults), ("no_effect", reason), code=1)
     down = [{"at": "1s", "crash": "n1"}, {"at": "1.5s", "pause": "n1"}]
+    judged(raft(faults=[down[0], {"at": "1.5s", "kill": "n1"}]), ("no_effect", "its nodes were down"), code=0)
     judged(raft(faults=down), ("no_effect", "its nodes were down"), code=0)
+
+
+def link(loss):
+    return {"link": {"between": ["n1", "n"], "loss": loss}}
+
+
+def transfer(of):
+    return {"command": {"of": of, "name": "transfer_leadership"}}
+
+
+def admin(value):
+    return {"admin": {"by": "a", "of": "n", "set": {"pre_vote": value}}}
+
+
+def test_a_fault_that_changes_nothing_has_no_effect():
+    nodes = [{**RAFT, "zones": ["a"], "config": {"pre_vote": False}}]
+    keys = {"nodes": nodes, "topology": {"zones": ["a", "b"]}, "administrators": ["a"],
+            "clients": [{**CLIENTS, "zone": "a"}]}
+    for idle, effective in [
+        ({"partition": ["n1", "n1"]}, {"partition": ["n1", "n2"]}),
+        ({"firewall": {"by": "a", "from": "n1", "to": "n1"}},
+         {"firewall": {"by": "a", "from": "n1", "to": "n2"}}),
+        ({"hold": {"from": "n1", "to": "n1"}}, {"hold": {"from": "leader", "to": "n"}}),
+        (link("0%"), link("1%")),
+        ({"disk": {"of": "n1", "write_error": "0%"}}, {"disk": {"of": "n1", "sync": "20ms"}}),
+        ({"clock": {"of": "n1", "step": "0s"}}, {"clock": {"of": "n1", "step": "1s"}}),
+        ({"clock": {"of": "n1", "drift": "0%"}}, {"clock": {"of": "n1", "drift": "1%"}}),
+        ({"move": {"of": "n1", "to": "a"}}, {"move": {"of": "n1", "to": "b"}}),
+        ({"scale": {"of": "n", "to": 3}}, {"scale": {"of": "n", "to": 2}}),
+        (admin(False), admin(True)),
+    ]:
+        judged(raft(faults=[{"at": "1s", **idle}], **keys), ("no_effect", "it changed nothing"), code=1)
+        judged(raft(faults=[{"at": "1s", **effective}], **keys), code=0)
+
+
+def test_a_fault_may_undo_another():
+    judged(raft(faults=[{"at": "1s", **link("1%")}, {"at": "1.5s", **link("0%")}]), code=0)
+
+
+def test_a_refused_command_has_no_effect():
+    judged(raft(faults=[{"at": "1s", **transfer("follower")}]), ("no_effect", "refused it"), code=1)
+    judged(raft(faults=[{"at": "1s", **transfer("leader")}]), code=0)
+
+
+def test_a_slow_cpu_needs_work():
+    faults = [{"at": "1s", "slow": {"of": "n", "speed": "10%"}}]
+    judged(raft(faults=faults), ("no_effect", "need no cpu time"), code=1)
+    judged(raft(faults=faults, nodes=[{**RAFT, "host": {"cpu": {"message": "10us"}}}]), code=0)
+
+
+def test_a_reset_needs_a_connection():
+    faults = [{"at": "1s", "disconnect": "n1"}]
+    judged(raft(faults=faults), code=0)
+    datagrams = {"links": [{"transport": "datagram"}]}
+    judged(raft(faults=faults, topology=datagrams), ("no_effect", "it changed nothing"), code=1)
+
+
+def test_a_heal_does_not_stand_in_for_a_fault():
+    faults = [{"at": "1s", **link("0%")}, {"at": "1.5s", "heal": True}]
+    judged(raft(faults=faults), ("no_effect", "it changed nothing"), code=1)
+
+
+def test_a_swarm_must_strike_in_some_seed():
+    for every, code in (("100s", 1), ("500ms", 0)):
+        file = raft(swarm={"families": ["crash"], "every": every, "off": 0})
+        assert len(fallacy("sweep", file, "--seeds", "1..3", "--json", code=code)["gaps"]) == code
+        assert [gap["accepted"] for gap in fallacy("run", file, "--json")["gaps"]] == [True] * code
+
+
+def test_a_recording_keeps_its_gaps():
+    text = fallacy("run", raft(faults=[NEVER]), "--out", "gap.db", code=1)
+    [line] = [line for line in text.splitlines() if line.startswith("Not tested:")]
+    assert fallacy("show", "gap.db").splitlines()[0] == line
+    with closing(sqlite3.connect("gap.db")) as db:
+        assert db.execute('select "check", verdict from failures').fetchall() == [("no_effect", "not tested")]
 
 
 def test_a_limit_on_faults_accepts_one_without_effect():
     gap = ("no_effect", 'the fault "crash"')
     for measure in ("faults", "faults_crash"):
-        judged(raft(faults=[NEVER], expect={measure: "<= 1"}), gap, code=0)
-    judged(raft(faults=[NEVER], expect={"operations_ok": ">= 1"}), gap, code=1)
+        judged(raft(faults=[NEVER], expect={measure: 0}), gap, code=0)
+    for expect in ({"operations_ok": ">= 1"}, {"faults": "<= 1"}, {"faults_pause": 0}):
+        judged(raft(faults=[NEVER], expect=expect), gap, code=1)
 
 
 def test_one_fate_must_take_effect():
@@ -155,6 +240,8 @@ def test_seeds_have_a_gap_only_if_all_have_it():
 
 def test_a_demonstrated_failure_accepts_gaps():
     judged(save(LOST_ENTRY, faults=[*LOST_ENTRY["faults"], NEVER]), ("no_effect", "never met"), code=0)
+    file = raft(faults=[NEVER], expect={"election_safety": "sometimes"})
+    assert "Inconclusive" in fallacy("run", file, code=1)
 
 
 def test_a_hunt_without_evidence_is_inconclusive():
@@ -165,11 +252,11 @@ def test_a_hunt_without_evidence_is_inconclusive():
         assert result["findings"] == [] and ("Inconclusive" in text) == bool(gaps), text
 
 
-def test_confirm_needs_answers_but_not_every_fault():
+def test_confirm_needs_answers_and_every_fault():
     fallacy("run", save(LOST_ENTRY, checks=["leader_completeness"], expect=None), "--out", "r.db", code=1)
     for more, gaps, verdict in [
         ([], [], "fixed"),
-        ([NEVER], [("no_effect", "never met")], "fixed"),
+        ([NEVER], [("no_effect", "never met")], "unknown"),
         ([CUT_OFF], [("nothing_tested", "no operation of n succeeded")], "unknown"),
     ]:
         words = ["confirm", "r.db", "--futures", 4, "--set", "nodes[0].bugs=[]",
@@ -206,7 +293,7 @@ def test_merge_keeps_only_the_gaps_that_all_parts_have():
     assert merged([NEVER], 1, 1, 1).startswith("Not tested: the fault")
     assert "never took effect" in fallacy("show", "all.db")
     with closing(sqlite3.connect("1.db", isolation_level=None)) as db:
-        db.execute("delete from over_seeds")
+        db.execute("delete from gap")
     assert "Not tested" not in fallacy("merge", "other.db", "0.db", "1.db")
     assert "Not tested" not in merged([], 0, 0, 0)
 

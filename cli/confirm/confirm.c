@@ -9,16 +9,13 @@ static const uint64_t leads_ns[] = {10 * SIM_MS, 100 * SIM_MS, SIM_S, 10 * SIM_S
 #define LEADS (sizeof leads_ns / sizeof *leads_ns)
 #define SHIFT_MAX_NS (100 * SIM_MS)
 
-/* Did it reach its end, and did its clients get answers? A fault that misses does not matter,
- * because a fix may remove its trigger. */
 static bool has_evidence(const struct confirm_request *r, const struct sim_world *world)
 {
     struct gaps gaps = {0};
     if (r->scenario) {
-        (void)evidence_gaps_of_run(r->scenario, world, &gaps);
+        evidence_gaps_of_run(r->scenario, world, &gaps);
     }
-    return !sim_world_ended_early(world) &&
-           (gaps.count == 0 || gaps.items[0].kind != GAP_NOTHING_TESTED);
+    return !sim_world_ended_early(world) && !gaps.inconclusive;
 }
 
 /* Count a run by its result for the check. */
@@ -186,7 +183,7 @@ bool confirm_run(struct runner *runner, const struct confirm_request *request,
     bool good = run_itself(runner, request, request->plan, &counts[CONFIRM_ITSELF]);
     const uint64_t events = counts[CONFIRM_ITSELF].runs > 0 ? sim_world_events(runner->world) : 0;
     if (events > 0 && request->scenario) {
-        (void)evidence_gaps_of_run(request->scenario, runner->world, gaps);
+        evidence_gaps_of_run(request->scenario, runner->world, gaps);
     }
     for (uint32_t i = 1; i <= request->futures && good; i++) {
         if (progress_is_due()) {

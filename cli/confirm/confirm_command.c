@@ -144,7 +144,7 @@ static void read_failure(struct reading *reading, const char *seed, const char *
     sqlite3_stmt *s = reading_query(
         reading,
         "select \"check\", at_ns, event, verdict, detail from verdicts where event is "
-        "not null and (?1 is null or seed = ?1) order by event",
+        "not null and (?1 is null or seed = ?1) order by met, event",
         error, sizeof error);
     (void)sqlite3_bind_text(s, 1, seed, -1, SQLITE_STATIC);
     while (s && !failure->recorded && sqlite3_step(s) == SQLITE_ROW) {
@@ -219,8 +219,9 @@ static const struct {
          "Replaced, not fixed: no run has this failure, but the check fails in another way."},
     [NEVER_SEEN] = {"unknown", "Not known: the original failure was not reproduced. Give its "
                                "recording, or --before PROGRAM."},
-    [UNTESTED] = {"unknown", "Not known: too few runs tested the check. A shrunk scenario may be "
-                             "too short to test it after the fix; confirm the original run."},
+    [UNTESTED] = {"unknown", "Not known: too few runs tested the check. After the fix, a shrunk "
+                             "scenario may be too short, or a fault may have lost its trigger. "
+                             "Confirm the original run, or change that fault."},
     [OTHER_VERSION] =
         {"unknown",
          "Not known: the failure comes from another version, and a seed is the same run only "
@@ -260,7 +261,8 @@ static void print_counts(const char *words, const struct confirm_count *before, 
     }
     printf("%" PRIu32 " of %" PRIu32 " now", now->violated, now->runs);
     if (now->untested > 0) {
-        printf("; %" PRIu32 " did not test the check", now->untested);
+        printf("; %" PRIu32 " %sdid not test the check", now->untested,
+               now->different[0] ? "failed in another way or " : "");
     }
     printf("\n");
 }

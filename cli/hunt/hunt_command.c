@@ -265,7 +265,7 @@ static int hunt(struct hunt *h)
     } else if (!hunt_report_json(h)) {
         return EXIT_FAULT;
     }
-    return h->search.cause_count > 0 || !h->search.conclusive ? EXIT_UNMET : EXIT_MET;
+    return h->search.cause_count > 0 || h->search.gaps.inconclusive ? EXIT_UNMET : EXIT_MET;
 }
 
 int command_hunt(int argc, char **argv)

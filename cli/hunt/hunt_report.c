@@ -164,9 +164,9 @@ void hunt_report_text(const struct hunt *h)
     print_skipped(s, HUNT_REFUSED, "skipped, because the draw contradicts the scenario");
     (void)printf("%s%" PRIu32 " finding%s in %" PRIu64
                  " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
-                 interrupted()                     ? "Stopped: "
-                 : s->conclusive || s->cause_count ? ""
-                                                   : "Inconclusive: ",
+                 interrupted()                             ? "Stopped: "
+                 : !s->gaps.inconclusive || s->cause_count ? ""
+                                                           : "Inconclusive: ",
                  s->cause_count, SIM_PLURAL(s->cause_count), (uint64_t)s->tally.seeds,
                  SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns), (uint64_t)s->tally.served);
     if (s->cause_count > 0) {

@@ -341,9 +341,8 @@ static void find_gaps(struct hunt_search *s, struct board *board)
             runs += board->judged[job];
         }
     }
-    s->conclusive = s->gaps.count == 0;
     if (runs > 0 && s->cause_count == 0) {
-        s->conclusive &= evidence_gaps(&s->system->stated, board->evidence, true, &s->gaps);
+        evidence_gaps(&s->system->stated, board->evidence, true, &s->gaps);
     }
 }
 

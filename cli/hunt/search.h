@@ -61,7 +61,6 @@ struct hunt_search {
     void *context;
 
     struct gaps gaps;
-    bool conclusive; /* It has no gaps but those that the scenario accepts. */
     struct hunt_tally tally;
     struct hunt_cause causes[HUNT_CAUSES_MAX];
     uint32_t cause_count;

@@ -272,7 +272,6 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
     lab->cells[lab->cell].hash = result.hash;
     lab->cells[lab->cell].unmet = unmet_demands(scenario, result.over_seeds);
     lab->cells[lab->cell].gaps = result.gaps;
-    lab->cells[lab->cell].conclusive = result.conclusive;
     lab->cells[lab->cell].limited = result.limited;
     memcpy(lab->cells[lab->cell].limit_detail, result.limit_detail, SIM_DETAIL_MAX);
     lab->cells[lab->cell].findings = findings_of(lab, &scenario->plan, &result);

@@ -23,7 +23,6 @@ struct lab_cell {
     char *findings;         /* The same of checks with unexpected verdicts. */
     uint64_t violations[LAB_VIOLATED_MAX]; /* Seeds, for each of the lab's `violated`. */
     struct gaps gaps;
-    bool conclusive;
     uint64_t limited;                  /* Seeds that reached a limit, */
     char limit_detail[SIM_DETAIL_MAX]; /* and how far the first of them got. */
 };

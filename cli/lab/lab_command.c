@@ -306,7 +306,7 @@ static int report(const struct lab_words *words, const struct lab *lab, uint64_t
 {
     int code = EXIT_MET;
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
-        const bool untested = lab->over_seeds && !lab->cells[cell].conclusive;
+        const bool untested = lab->over_seeds && lab->cells[cell].gaps.inconclusive;
         code = lab->cells[cell].unmet || untested ? EXIT_UNMET : code;
         if (lab->cells[cell].unmet && (words->json || words->csv)) {
             fprintf(stderr, "fallacy lab: cell %" PRIu32 ":\n%s", cell, lab->cells[cell].unmet);

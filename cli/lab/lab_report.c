@@ -93,7 +93,7 @@ static void print_medians(const struct lab *lab, void *stream)
     table_set(&t, 0, lab->axis_count, "met");
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         const struct lab_cell *c = &lab->cells[cell];
-        if (!c->conclusive && !c->unmet) {
+        if (c->gaps.inconclusive && !c->unmet) {
             table_set(&t, cell + 1, lab->axis_count, "not tested");
         } else if (lab->over_seeds) {
             table_set(&t, cell + 1, lab->axis_count, "%s", c->unmet ? "no" : "yes");

@@ -132,11 +132,15 @@ static enum validity run_test(const struct maelstrom_test *test)
     if (watch.validity == BAD_ARGUMENTS || interrupted()) {
         return watch.validity;
     }
+    if (watch.validity == VALID && code == EXIT_UNMET) {
+        watch.validity = UNKNOWN; /* The run has printed its gaps. */
+    }
     printf("\nTo repeat this run: %s\n\n%s\n",
            shell_line((const char *const[]){"run", file, NULL}, test->sets.items, test->sets.count),
-           watch.validity == VALID     ? "Everything looks good!"
-           : watch.validity == INVALID ? "Analysis invalid!"
-                                       : "The result is unknown: a check could not be judged.");
+           watch.validity == VALID ? "Everything looks good!"
+           : watch.validity == INVALID
+               ? "Analysis invalid!"
+               : "The result is unknown: a check could not be judged, or a part was not tested.");
     return watch.validity == VALID && code != EXIT_MET ? INTERNAL_ERROR : watch.validity;
 }
 

@@ -116,7 +116,7 @@ static void write_faults(const struct maelstrom_test *test, FILE *stream)
         "\"between\", \"of\": \"minority:node\", \"from\": \"node\"",
         "\"ring\", \"of\": \"node\"",
     };
-    if (!test->partitions || test->node_count < 2) {
+    if (!test->partitions) {
         return;
     }
     const uint32_t shape_count = test->node_count < 4 ? (uint32_t)test->node_count : 4;

@@ -44,9 +44,7 @@ static int judge_over_seeds(const char *file, uint64_t seeds, cJSON *rows)
 
 static void print_summary(const char *file, const struct merge *merge, size_t parts)
 {
-    if (merge->untested[0]) {
-        printf("Not tested: %s.\n", merge->untested);
-    }
+    gaps_print(&merge->untested, stdout);
     printf("%s: %" PRIu64 " seeds from %zu parts, %" PRIu64 " failed\n", file, merge->seeds, parts,
            merge->failed);
     if (merge->failed > 0) {
@@ -72,15 +70,15 @@ static int report(const char *file, const struct merge *merge, size_t parts, boo
         result_json_u64(object, "never_violated", merge->never_violated);
         result_json_u64(object, "missing", merge->missing);
         (void)cJSON_AddStringToObject(object, "missing_seeds", merge->gaps);
-        result_json_text(object, "not_tested", merge->untested);
+        gaps_json(&merge->untested, object);
     } else {
         print_summary(file, merge, parts);
     }
     if (merge->has_over_seeds && merge->missing == 0) {
         code = judge_over_seeds(file, merge->seeds, cJSON_AddArrayToObject(object, "over_seeds"));
     }
-    if (code == EXIT_MET &&
-        (merge->untested[0] || merge->missing + merge->failed + merge->never_violated > 0)) {
+    if (code == EXIT_MET && (merge->untested.inconclusive ||
+                             merge->missing + merge->failed + merge->never_violated > 0)) {
         code = EXIT_UNMET;
     }
     (void)cJSON_AddBoolToObject(object, "met", code == EXIT_MET);

@@ -345,9 +345,8 @@ static int by_seed(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-/* Returns whether the scenario accepts them. Runs with a finding may have ended before their
- * faults. */
-static bool find_gaps(struct sweep *sweep, uint64_t count)
+/* Runs with a finding may have ended before their faults. */
+static void find_gaps(struct sweep *sweep, uint64_t count)
 {
     struct sweep_result *result = sweep->result;
     const bool stopped = result->interrupted || atomic_load(&sweep->board->stop);
@@ -356,10 +355,9 @@ static bool find_gaps(struct sweep *sweep, uint64_t count)
         gaps_add(&result->gaps, GAP_WORKER_DIED,
                  "%" PRIu64 " of %" PRIu64 " seeds, because a worker process died", lost, count);
     }
-    const bool judges = sweep->judged > 0 && result->others_unmet == 0;
-    return (!judges ||
-            evidence_gaps(sweep->request->scenario, sweep->evidence, true, &result->gaps)) &&
-           lost == 0;
+    if (sweep->judged > 0 && result->others_unmet == 0) {
+        evidence_gaps(sweep->request->scenario, sweep->evidence, true, &result->gaps);
+    }
 }
 
 static void conclude(struct sweep *sweep)
@@ -382,8 +380,8 @@ static void conclude(struct sweep *sweep)
     for (uint32_t i = 0; i < sweep->request->scenario->over_seeds_count; i++) {
         result->verdicts_met &= tally_judge(result->over_seeds, i).met;
     }
-    result->conclusive = find_gaps(sweep, count);
-    result->met = result->verdicts_met && result->conclusive;
+    find_gaps(sweep, count);
+    result->met = result->verdicts_met && !result->gaps.inconclusive;
 }
 
 static void release(struct sweep *sweep)

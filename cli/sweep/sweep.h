@@ -89,7 +89,6 @@ struct sweep_result {
     bool interrupted;  /* By a signal, or because it gave up. */
     bool gave_up;      /* A program could not be run in any of the first seeds. */
     bool verdicts_met; /* Every seed met what is expected, and `sometimes` happened. */
-    bool conclusive;   /* It has no gaps but those that the scenario accepts. */
     bool met;          /* Both. */
     struct gaps gaps;
     bool failed;                     /* No worker could be started. */

@@ -220,12 +220,7 @@ static int sweep_scenario(const struct sweep_words *words, struct sweep_request 
     progress_end();
     if (view.recorder.recording && !result.interrupted) {
         record_over_seeds(view.recorder.recording, scenario, result.over_seeds);
-        for (uint32_t i = 0; !result.conclusive && i < result.gaps.count; i++) {
-            if (result.gaps.items[i].kind != GAP_WORKER_DIED) { /* That seed has its own row. */
-                recording_add_over_seeds(view.recorder.recording, result.gaps.items[i].text,
-                                         "not tested", false);
-            }
-        }
+        recording_add_gaps(view.recorder.recording, &result.gaps);
         (void)!recording_finish_sweep(view.recorder.recording);
     }
     const struct sweep_report r = {.request = request,

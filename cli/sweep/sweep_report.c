@@ -245,8 +245,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
         fputs("No seed ran to its end, so there is no verdict.\n", stream);
         return;
     }
-    fprintf(stream, "%s%s\n",
-            evidence_conclusion(result->verdicts_met, result->conclusive, &result->gaps),
+    fprintf(stream, "%s%s\n", evidence_conclusion(result->verdicts_met, &result->gaps),
             result->interrupted ? " in these seeds." : ".");
 }
 
@@ -494,7 +493,7 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
     /* Without checks, a seed that reached a limit has no finding. */
     const bool limited = check_count(report) == 0 && result->limited > 0;
     const bool others = result->seeds_done > failures + (limited ? result->limited : 0);
-    const bool inconclusive = result->verdicts_met && !result->conclusive;
+    const bool inconclusive = result->verdicts_met && result->gaps.inconclusive;
     fputs("  <testsuite name=\"", out);
     put_xml(out, report->request->scenario->file);
     fprintf(out, "\" tests=\"%zu\" failures=\"%zu\" errors=\"%d\" time=\"%.3f\">\n",

@@ -220,11 +220,13 @@ static void transfer_leadership(struct libraft_node *node, uint32_t target)
 {
     const raft_id id = target == SIM_NOBODY ? 0 : libraft_id_of(node, target);
     if (target != SIM_NOBODY && id == 0) {
-        return; /* Not of this group. */
+        sim_refuse_command(node->env); /* Not of this group. */
+        return;
     }
     struct raft_transfer *transfer = raft_calloc(1, sizeof *transfer);
     if (transfer && raft_transfer(&node->raft, transfer, id, transferred) != 0) {
         raft_free(transfer); /* Not the leader, or one is going on. */
+        sim_refuse_command(node->env);
     }
 }
 

@@ -168,6 +168,9 @@ static void on_other(void *state, const struct sim_event *event)
     } else if (event->kind == SIM_EVENT_COMMAND) {
         p->primary.switching_over =
             p->primary.active && p->monitors.size > 0 && p->servers.size > 1;
+        if (!p->primary.switching_over) {
+            sim_refuse_command(p->store.env);
+        }
     }
 }
 

@@ -84,6 +84,8 @@ static void on_command(struct raft *r, struct sim_env *env, const struct sim_eve
         raft_campaign(r, env);
     } else if (event->command >= RAFT_COMMAND_ADD_SERVER) {
         raft_on_membership_command(r, env, event);
+    } else {
+        sim_refuse_command(env);
     }
 }
 

@@ -5,10 +5,11 @@
 
 /* Tables and views of level outcome, and those that only level trace fills. */
 static const char *const of_outcome[] = {
-    "recording",     "scenario_set", "plugin",   "run",     "verdict",       "metric", "checkpoint",
-    "name",          "runs",         "verdicts", "metrics", "failures",      "sweep",  "causes",
-    "measures",      "slowest",      "likelier", "cell",    "cell_metric",   "cells",  "measured",
-    "cell_measured", "over_seeds",   "judged",   "finding", "cell_verdicts", "input",  NULL};
+    "recording",   "scenario_set",  "plugin",   "run",           "verdict",    "metric",
+    "checkpoint",  "name",          "runs",     "verdicts",      "metrics",    "failures",
+    "sweep",       "causes",        "measures", "slowest",       "likelier",   "cell",
+    "cell_metric", "cells",         "measured", "cell_measured", "over_seeds", "judged",
+    "finding",     "cell_verdicts", "input",    "gap",           NULL};
 static const char *const of_trace[] = {"event", "events", "messages", NULL};
 
 enum recording_level export_csv_level(const char *view)

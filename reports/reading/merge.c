@@ -177,8 +177,7 @@ static enum sim_status add_part(struct reading *part, const char *file, char *er
                              "insert or ignore into merged.judged select * from main.judged;"
                              "insert or ignore into merged.finding select * from main.finding;"
                              "insert or ignore into merged.measured select * from main.measured;"
-                             "delete from merged.over_seeds where value = 'not tested' "
-                             "and expected not in (select expected from main.over_seeds);"
+                             "delete from merged.gap where text not in (select text from main.gap);"
                              "commit")) {
         return fail(part, file, error, error_bytes);
     }
@@ -236,12 +235,15 @@ static void sum_up(sqlite3 *db, struct merge *merge)
     }
     merge->failed = number(db, "select count(*) from run where not met");
     merge->inputs_unknown = number(db, inputs_unknown) > 0;
-    merge->has_over_seeds =
-        number(db, "select count(*) from over_seeds where value is not 'not tested'") > 0;
-    char *untested = ask(
-        db, "select group_concat(expected, '; ') from over_seeds where value = 'not tested'", NULL);
-    snprintf(merge->untested, sizeof merge->untested, "%s", untested ? untested : "");
-    sqlite3_free(untested);
+    merge->has_over_seeds = number(db, "select count(*) from over_seeds") > 0;
+    sqlite3_stmt *rows = NULL;
+    sqlite3_prepare_v2(db, "select accepted, kind = 'no_effect', text from gap", -1, &rows, NULL);
+    while (rows && sqlite3_step(rows) == SQLITE_ROW) {
+        gaps_note(&merge->untested, sqlite3_column_int(rows, 0),
+                  sqlite3_column_int(rows, 1) ? GAP_NO_EFFECT : GAP_NOTHING_TESTED, "%s",
+                  sqlite3_column_text(rows, 2));
+    }
+    sqlite3_finalize(rows);
     (void)opening_execute(db, merge->missing ? "update recording set state = 'unfinished'"
                                              : "update recording set state = 'finished'");
 }

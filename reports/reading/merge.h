@@ -3,6 +3,7 @@
 #define REPORTS_MERGE_H
 
 #include "reports/reading/reading.h"
+#include "scenarios/src/run/gaps.h"
 
 struct merge {
     uint64_t seeds;          /* Seeds in the result, */
@@ -10,9 +11,9 @@ struct merge {
     char gaps[1024];         /* The first ranges of missing seeds: "1..4, 9". */
     uint64_t failed;         /* Seeds that did not meet their expectations. */
     uint64_t never_violated; /* Checks that some seed was expected to violate. */
-    char untested[800];  /* The gaps in the evidence that all parts have; "" if there is none. */
-    bool has_over_seeds; /* The scenario has `expect_over_seeds`. */
-    bool inputs_unknown; /* The parts read files that they do not identify. */
+    struct gaps untested;    /* The gaps in the evidence that all parts have. */
+    bool has_over_seeds;     /* The scenario has `expect_over_seeds`. */
+    bool inputs_unknown;     /* The parts read files that they do not identify. */
 };
 
 /* Make `file`, which must not exist, from the parts: recordings of sweeps, of the same scenario,

@@ -55,7 +55,7 @@ static const char labels[] =
 
 bool migrate_knows(int64_t format)
 {
-    return format == 2 || format == 12;
+    return format == 2 || format == 12 || format == 13;
 }
 
 /* ---- What all formats need ------------------------------------------------------------------- */

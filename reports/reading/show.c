@@ -316,6 +316,18 @@ static void put_unfinished(struct reading *reading, FILE *out)
     }
 }
 
+static void put_gaps(struct reading *reading, FILE *out)
+{
+    sqlite3_stmt *rows = NULL;
+    sqlite3_prepare_v2(reading_database(reading), "select text from gap", -1, &rows, NULL);
+    while (rows && sqlite3_step(rows) == SQLITE_ROW) {
+        fputs("Not tested: ", out);
+        put_text(out, reading_text(rows, 0, ""));
+        fputs(".\n", out);
+    }
+    sqlite3_finalize(rows);
+}
+
 static enum sim_status show_run(struct reading *reading, FILE *out, bool colours, char *error,
                                 size_t error_bytes)
 {
@@ -323,6 +335,7 @@ static enum sim_status show_run(struct reading *reading, FILE *out, bool colours
     if (!run) {
         return SIM_EINVAL;
     }
+    put_gaps(reading, out);
     fputs("scenario   ", out);
     put_text(out, run->run.scenario_file);
     fputc('\n', out);
@@ -360,6 +373,7 @@ static enum sim_status show_sweep(struct reading *reading, FILE *out, bool colou
         snprintf(error, error_bytes, "%s is damaged", reading_file(reading));
         return SIM_EINVAL;
     }
+    put_gaps(reading, out);
     fprintf(out, "%" PRId64 " seed%s, %" PRId64 " failed\n", seeds, SIM_PLURAL(seeds), failed);
     if (failures == 0) {
         return SIM_OK;

@@ -1,5 +1,6 @@
 /* Create, begin, finish and close a recording; and write its outcome rows. */
 #include "reports/recording/recording_internal.h"
+#include "scenarios/src/run/gaps.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -312,6 +313,19 @@ void recording_add_cell(struct recording *recording, uint32_t cell, const char *
 {
     sqlite3_stmt *add = recording_prepare(recording, "insert into cell values (?, ?, ?)");
     recording_row(recording, add, "itt", (int64_t)cell, setting, value);
+    sqlite3_finalize(add);
+}
+
+void recording_add_gaps(struct recording *recording, const struct gaps *gaps)
+{
+    sqlite3_stmt *add = recording_prepare(recording, "insert or replace into gap values (?, ?, ?)");
+    for (uint32_t i = 0; i < gaps->count; i++) {
+        const struct gap *gap = &gaps->items[i];
+        if (gap->kind != GAP_WORKER_DIED) { /* That seed has its own row. */
+            recording_row(recording, add, "tti", gap->text, gaps_kind_name(gap->kind),
+                          (int64_t)gap->accepted);
+        }
+    }
     sqlite3_finalize(add);
 }
 

@@ -142,6 +142,10 @@ SIM_NODISCARD enum sim_status recording_begin_sweep(struct recording *recording,
 /* Add the requested seeds, of all parts of the sweep together. */
 void recording_add_seeds(struct recording *recording, uint64_t first_seed, uint64_t last_seed);
 
+/* The gaps in the evidence of the run, or of all seeds together. */
+struct gaps;
+void recording_add_gaps(struct recording *recording, const struct gaps *gaps);
+
 /* An expectation on all seeds together. `value` is "" if it was not judged. */
 void recording_add_over_seeds(struct recording *recording, const char *expected, const char *value,
                               bool met);

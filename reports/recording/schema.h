@@ -7,7 +7,7 @@
 /* "FALC", at offset 68 of every recording. */
 #define RECORDING_APPLICATION_ID 0x46414c43
 /* Of schema.sql. reports/reading/migrate.c converts those of earlier releases. */
-#define RECORDING_VERSION 13
+#define RECORDING_VERSION 14
 
 extern const unsigned char recording_schema[]; /* Its text, NUL-terminated. */
 

@@ -18,7 +18,7 @@
 -- A change to a table, or to the columns of a view, is a new version (RECORDING_VERSION in schema.h).
 
 pragma application_id = 0x46414c43;
-pragma user_version = 13;
+pragma user_version = 14;
 
 create table recording (
     -- What this file is: a single row.
@@ -70,10 +70,15 @@ create table cell_measured (
 );
 create table over_seeds (
     -- The scenario's `expect_over_seeds`. A part of a sweep leaves them to `merge`.
-    -- A gap in the sweep's evidence is a row with the value 'not tested'.
     expected text primary key,   -- In words.
     value text,                  -- In words; NULL: not judged yet.
     met integer
+) without rowid;
+create table gap (
+    -- What the run, or all seeds of the sweep, did not test. Releases before 0.9.0 did not record it.
+    text text primary key,
+    kind text not null,          -- 'nothing_tested' or 'no_effect'
+    accepted integer not null    -- 0: the result is inconclusive.
 ) without rowid;
 create table run (
     -- One row for each seed that was run.
@@ -348,7 +353,8 @@ select r.seed, v."check", v.verdict, v.expected, v.at_ns,
     case when r.signal is not null then 'killed by signal ' || r.signal else v.detail end as detail,
     command.text || ' --seed ' || r.seed || ' --level trace --out seed-' || r.seed || '.db' as command
 from runs r join command left join verdicts v on v.seed = r.seed and not v.met
-where r.met = 0 or r.state = 'crashed'
+where r.state = 'crashed' or r.met = 0 and (v.verdict is not null or (select purpose from recording) = 'sweep'
+    or not exists (select 1 from gap where not accepted))
 union all -- A violation that a sweep was to show in some seed, and did not.
 select null, v."check", 'never violated', v.expected, null,
     'expected to be violated in some seed, and was in none', null
@@ -357,7 +363,9 @@ where v.expected = 'sometimes'
 group by v."check" having sum(v.verdict = 'violated') = 0
 union all
 select null, 'expect_over_seeds', 'violated', expected, null, expected || ': ' || value, null
-from over_seeds where met = 0;
+from over_seeds where met = 0
+union all
+select null, kind, 'not tested', null, null, text, null from gap where not accepted;
 
 create view causes as -- Failures by check and verdict, and how many came before any fault.
 with failed as (select f.*, iif(f.seed is null, null, printf('%20s', f.seed)) as padded,

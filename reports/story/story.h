@@ -74,10 +74,10 @@ bool story_reaches_majority(const struct sim_world *world, uint32_t node);
 bool story_tell_reach(const struct sim_world *world, char *words, size_t size_bytes);
 
 /* Print the result of the run: the noteworthy verdicts, the timeline and the measures.
- * With `verbose` every line and every verdict. Unless it is `conclusive`, no summary says that
+ * With `verbose` every line and every verdict. Unless it is `complete`, no summary says that
  * checks hold. */
 void story_print(const struct story *story, const struct sim_world *world, bool verbose,
-                 bool conclusive, void *stream);
+                 bool complete, void *stream);
 /* What clients experienced: a sentence on each line, the worst first, with its main number in bold.
  */
 void story_headline(const struct sim_world *world, void *stream);

@@ -116,8 +116,7 @@ static uint32_t rank_of(const struct sim_world *world, const struct sim_plan_che
                                                  : 1;
 }
 
-static void print_verdicts(const struct sim_world *world, bool verbose, bool conclusive,
-                           void *stream)
+static void print_verdicts(const struct sim_world *world, bool verbose, bool complete, void *stream)
 {
     const struct sim_plan *plan = sim_world_plan(world);
     const int width = widest_name(plan);
@@ -149,8 +148,8 @@ static void print_verdicts(const struct sim_world *world, bool verbose, bool con
                 SIM_PLURAL(unknown));
     }
     if (holding > 0) {
-        fprintf(stream, "  %s%-11s%s  %" PRIu32 " %scheck%s\n", conclusive ? COLOUR_GREEN : "",
-                conclusive ? "holds" : "no finding", COLOUR_OFF, holding, shown ? "other " : "",
+        fprintf(stream, "  %s%-11s%s  %" PRIu32 " %scheck%s\n", complete ? COLOUR_GREEN : "",
+                complete ? "holds" : "no finding", COLOUR_OFF, holding, shown ? "other " : "",
                 SIM_PLURAL(holding));
     }
     bool listed = false;
@@ -425,12 +424,12 @@ static void print_notes(const struct sim_world *world, const struct sim_metrics 
 }
 
 void story_print(const struct story *story, const struct sim_world *world, bool verbose,
-                 bool conclusive, void *stream)
+                 bool complete, void *stream)
 {
     char text[32];
     struct sim_metrics metrics;
     sim_world_metrics(world, &metrics);
-    print_verdicts(world, verbose, conclusive, stream);
+    print_verdicts(world, verbose, complete, stream);
     print_notes(world, &metrics, stream);
     fputs("\n", stream);
     print_lines(story, world, verbose, stream);

@@ -127,7 +127,10 @@ static void update_disk(struct sim_world *world, uint32_t node)
     env->disk_knobs = env->plan->host.disk;
     const struct sim_activation *a = NULL;
     while (!sim_is_healed(world, node) && (a = next_of(world, a, SIM_FAULT_DISK, node))) {
+        struct sim_disk_knobs before;
+        memcpy(&before, &env->disk_knobs, sizeof before);
         sim_disk_knobs_apply(&env->disk_knobs, &sim_activation_fault(world, a)->disk);
+        sim_fault_note_change(world, a, &before, &env->disk_knobs, sizeof before);
     }
     sim_host_disk_changed(world, env);
 }
@@ -207,18 +210,22 @@ static bool accepts(const struct sim_env *env, const struct sim_fault *f)
     return sim_setting_allows(env->world->plan, &env->kind->settings[f->index], f->value);
 }
 
+static bool has_value(const struct sim_env *env, const struct sim_fault *f)
+{
+    const struct sim_value now = env->settings[f->index];
+    return now.low == f->value.low && now.high == f->value.high;
+}
+
 static void administer(struct sim_world *world, const struct sim_fault *f, uint32_t node)
 {
     const struct sim_env *env = &world->nodes[node];
     if (!accepts(env, f)) {
         return;
     }
-    const struct sim_value old = env->settings[f->index];
     const uint32_t owner = env->setting_owner[f->index];
-    const bool differs = old.low != f->value.low || old.high != f->value.high;
     world->metrics.settings_changed++;
     world->metrics.settings_overruled +=
-        owner != SIM_NOBODY && owner != f->administrator && differs;
+        owner != SIM_NOBODY && owner != f->administrator && !has_value(env, f);
     set_setting(world, node, f->index, f->value, f->administrator);
 }
 
@@ -256,7 +263,8 @@ static uint32_t command_count(const struct sim_node_kind *kind)
 }
 
 /* The command's argument are the nodes in `peers` that belong to the same group. */
-static void command(struct sim_world *world, uint32_t node, uint32_t wanted, const uint64_t *peers)
+static void command(struct sim_world *world, uint32_t fault, uint32_t node, uint32_t wanted,
+                    const uint64_t *peers)
 {
     struct sim_env *env = &world->nodes[node];
     if (!env->up || wanted >= command_count(env->kind)) {
@@ -266,7 +274,7 @@ static void command(struct sim_world *world, uint32_t node, uint32_t wanted, con
     if (!c) {
         return;
     }
-    *c = (struct sim_command){.command = wanted, .peer = SIM_NOBODY};
+    *c = (struct sim_command){.fault = fault, .command = wanted, .peer = SIM_NOBODY};
     const uint32_t first = world->plan->groups[env->plan->group].first_node;
     for (uint32_t i = world->plan->groups[env->plan->group].node_count; i-- > 0;) {
         if (sim_set_has(peers, first + i)) {
@@ -277,7 +285,8 @@ static void command(struct sim_world *world, uint32_t node, uint32_t wanted, con
     sim_host_receive(world, env, SIM_PEND_FAULT, (uint64_t)(uintptr_t)c, 0);
 }
 
-void sim_effect_command(struct sim_world *world, uint32_t node, const char *name, uint32_t peer)
+void sim_effect_command(struct sim_world *world, uint32_t fault, uint32_t node, const char *name,
+                        uint32_t peer)
 {
     const struct sim_node_kind *kind = world->nodes[node].kind;
     struct sim_set peers = {{0}};
@@ -286,7 +295,7 @@ void sim_effect_command(struct sim_world *world, uint32_t node, const char *name
         wanted++;
     }
     sim_set_add(peers.words, peer);
-    command(world, node, wanted, peers.words);
+    command(world, fault, node, wanted, peers.words);
 }
 
 /* ---- Connections ------------------------------------------------------------------------- */
@@ -302,10 +311,11 @@ static bool reset(struct sim_world *world, uint32_t from, uint32_t to)
     return open;
 }
 
-static void disconnect(struct sim_world *world, uint32_t node)
+static void disconnect(struct sim_world *world, uint32_t fault, uint32_t node)
 {
     for (uint32_t peer = 0; peer < world->node_count; peer++) {
         if (reset(world, node, peer) || reset(world, peer, node)) {
+            sim_fault_note(world, fault, SIM_STRUCK);
             sim_net_close(world, node, peer);
             sim_net_close(world, peer, node);
         }
@@ -325,29 +335,60 @@ void sim_faults_booted(struct sim_world *world, uint32_t node)
     const struct sim_activation *a = NULL;
     while ((a = next_of(world, a, SIM_FAULT_ADMIN_SET, node))) {
         const struct sim_fault *f = sim_activation_fault(world, a);
-        if (world->nodes[node].settings[f->index].low == f->value.low) {
+        if (world->fault_runs[a->fault].miss == SIM_MISS_RESTART &&
+            has_value(&world->nodes[node], f)) {
             sim_fault_note(world, a->fault, SIM_STRUCK);
         }
     }
 }
 
-static enum sim_miss miss_of(const struct sim_env *env, const struct sim_fault *f)
+/* What is known when a fault begins on a node. Where its effect shows only later, the code that
+ * causes it notes SIM_STRUCK. */
+static enum sim_miss miss_of(const struct sim_env *env, const struct sim_activation *a)
 {
-    if (f->kind == SIM_FAULT_ADMIN_SET) {
+    const struct sim_fault *f = sim_activation_fault(env->world, a);
+    switch (f->kind) {
+    case SIM_FAULT_ADMIN_SET:
         return !accepts(env, f)                        ? SIM_MISS_REFUSED
+               : has_value(env, f)                     ? SIM_MISS_SAME
                : is_read_at_start(env->kind, f->index) ? SIM_MISS_RESTART
                                                        : SIM_STRUCK;
+    case SIM_FAULT_SLOW:
+        return f->speed_ppm == env->cpu.speed_ppm ? SIM_MISS_SAME
+               : env->kind->stopped               ? SIM_STRUCK
+                                                  : SIM_MISS_IDLE;
+    case SIM_FAULT_CLOCK_STEP:
+    case SIM_FAULT_CLOCK_DRIFT: /* A drift of 0 replaces an earlier one. */
+        return f->amount != 0 || (f->kind == SIM_FAULT_CLOCK_DRIFT &&
+                                  next_of(env->world, NULL, f->kind, env->id) != a)
+                   ? SIM_STRUCK
+                   : SIM_MISS_SAME;
+    case SIM_FAULT_MOVE:
+        return env->zone != f->index ? SIM_STRUCK : SIM_MISS_SAME;
+    case SIM_FAULT_STARVE:
+    case SIM_FAULT_PAUSE:
+    case SIM_FAULT_KILL:
+        return !env->up                                             ? SIM_MISS_DOWN
+               : f->kind == SIM_FAULT_STARVE && !env->kind->stopped ? SIM_MISS_SAME
+                                                                    : SIM_STRUCK;
+    case SIM_FAULT_COMMAND:
+    case SIM_FAULT_DISCONNECT:
+    case SIM_FAULT_PARTITION:
+    case SIM_FAULT_FIREWALL:
+    case SIM_FAULT_LINK:
+    case SIM_FAULT_HOLD:
+    case SIM_FAULT_DISK:
+        return env->up ? SIM_MISS_SAME : SIM_MISS_DOWN;
+    default:
+        return SIM_STRUCK;
     }
-    const bool needs_process = f->kind == SIM_FAULT_PAUSE || f->kind == SIM_FAULT_KILL ||
-                               f->kind == SIM_FAULT_COMMAND || f->kind == SIM_FAULT_STARVE;
-    return needs_process && !env->up ? SIM_MISS_DOWN : SIM_STRUCK;
 }
 
 static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t node,
                      struct sim_rng *rng)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
-    sim_fault_note(world, a->fault, miss_of(&world->nodes[node], f));
+    sim_fault_note(world, a->fault, miss_of(&world->nodes[node], a));
     switch ((enum sim_fault_kind)f->kind) {
     case SIM_FAULT_CRASH:
     case SIM_FAULT_WIPE:
@@ -394,10 +435,10 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
         world->metrics.settings_changed++;
         break;
     case SIM_FAULT_COMMAND:
-        command(world, node, f->index, a->peers);
+        command(world, a->fault, node, f->index, a->peers);
         break;
     case SIM_FAULT_DISCONNECT:
-        disconnect(world, node);
+        disconnect(world, a->fault, node);
         break;
     case SIM_FAULT_STARVE:
         a->notes[node] = world->nodes[node].incarnation;

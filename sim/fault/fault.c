@@ -258,7 +258,7 @@ static void heal(struct sim_world *world)
     }
 }
 
-void sim_fault_note(struct sim_world *world, uint32_t fault, enum sim_miss miss)
+void sim_fault_note(const struct sim_world *world, uint32_t fault, enum sim_miss miss)
 {
     struct sim_fault_run *run = &world->fault_runs[fault];
     run->miss = miss < run->miss ? (uint8_t)miss : run->miss;
@@ -273,9 +273,18 @@ enum sim_miss sim_world_fault_miss(const struct sim_world *world, uint32_t fault
                : run->armed             ? SIM_MISS_CONDITION
                                         : SIM_MISS_TIME;
     }
-    const bool has_targets =
-        kind != SIM_FAULT_SCALE && kind != SIM_FAULT_RESEED && kind != SIM_FAULT_HEAL;
-    return has_targets ? run->miss : SIM_STRUCK;
+    const bool worked = run->miss == SIM_MISS_IDLE && world->metrics.cpu_busy_ns > 0;
+    return worked || kind == SIM_FAULT_RESEED || kind == SIM_FAULT_HEAL ? SIM_STRUCK : run->miss;
+}
+
+bool sim_world_swarm_struck(const struct sim_world *world)
+{
+    for (uint32_t i = world->plan->fault_count; i < world->fault_count; i++) {
+        if (sim_world_fault_miss(world, i) == SIM_STRUCK) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void sim_fault_begin(struct sim_world *world, uint32_t fault)
@@ -414,7 +423,10 @@ bool sim_faults_overlay(const struct sim_world *world, uint32_t from, uint32_t t
             memcpy(knobs, standard, sizeof *knobs); /* Padding too. */
             any = true;
         }
+        struct sim_link_knobs before;
+        memcpy(&before, knobs, sizeof before);
         sim_link_knobs_apply(knobs, &f->link);
+        sim_fault_note_change(world, a, &before, knobs, sizeof before);
     }
     return any;
 }

@@ -111,6 +111,14 @@ static inline const struct sim_fault *sim_activation_fault(const struct sim_worl
     return &world->faults[a->fault];
 }
 
+/* Note that a fault has struck, if the knobs that it has set differ from those before. */
+static inline void sim_fault_note_change(const struct sim_world *world,
+                                         const struct sim_activation *a, const void *before,
+                                         const void *after, size_t bytes)
+{
+    sim_fault_note(world, a->fault, memcmp(before, after, bytes) ? SIM_STRUCK : SIM_MISS_SAME);
+}
+
 /* No fault acts on a healed node any more. */
 static inline bool sim_is_healed(const struct sim_world *world, uint32_t node)
 {
@@ -121,8 +129,6 @@ static inline bool sim_is_healed(const struct sim_world *world, uint32_t node)
 /* ---- fault.c ----------------------------------------------------------------------------- */
 
 void sim_fault_begin(struct sim_world *world, uint32_t fault);
-/* Note what a fault did to one target. */
-void sim_fault_note(struct sim_world *world, uint32_t fault, enum sim_miss miss);
 /* Does this activation change the link between two nodes? */
 bool sim_activation_touches(const struct sim_world *world, const struct sim_activation *a,
                             uint32_t from, uint32_t to);
@@ -173,7 +179,8 @@ void sim_effect_restore_knobs(struct sim_world *world, uint32_t node);
 
 /* Give a node a command by its name, with one node as its argument. Ignored if the node is down or
  * has no such command. */
-void sim_effect_command(struct sim_world *world, uint32_t node, const char *name, uint32_t peer);
+void sim_effect_command(struct sim_world *world, uint32_t fault, uint32_t node, const char *name,
+                        uint32_t peer);
 
 /* ---- scale.c ----------------------------------------------------------------------------- */
 

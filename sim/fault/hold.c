@@ -10,6 +10,7 @@ static bool is_held(const struct sim_world *world, uint32_t from, uint32_t to)
     for (const struct sim_activation *a = sim_schedule_of(world)->first; a; a = a->next) {
         if (sim_activation_fault(world, a)->kind == SIM_FAULT_HOLD &&
             sim_set_has(a->targets, from) && sim_set_has(a->peers, to)) {
+            sim_fault_note(world, a->fault, SIM_STRUCK);
             return !sim_is_healed(world, from) || !sim_is_healed(world, to);
         }
     }

@@ -143,7 +143,10 @@ void sim_partition_begin(struct sim_world *world, const struct sim_activation *a
     uint8_t *count = world->cuts;
     for (uint32_t from = 0; from < world->node_count; from++) {
         for (uint32_t to = 0; to < world->node_count; to++, count++) {
-            *count += *count < UINT8_MAX && cuts(world, a, from, to);
+            if (cuts(world, a, from, to)) {
+                *count += *count < UINT8_MAX;
+                sim_fault_note(world, a->fault, SIM_STRUCK);
+            }
         }
     }
 }

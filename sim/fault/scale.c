@@ -85,27 +85,29 @@ static bool step_members(struct sim_world *world, const struct sim_plan_group *g
     return count != wanted;
 }
 
-static void add_one(struct sim_world *world, const struct sim_plan_group *group, uint32_t leader,
+static void add_one(struct sim_world *world, uint32_t fault, uint32_t leader,
                     const struct sim_view *view)
 {
+    const struct sim_plan_group *group = group_of(world, fault);
     for (uint32_t i = 0; i < group->node_count; i++) {
         const uint32_t node = group->first_node + i;
         const struct sim_env *env = &world->nodes[node];
         if (!votes(view, node) && (env->up || env->absent)) { /* A crashed node cannot be added. */
             start(world, node);
-            sim_effect_command(world, leader, "add_server", node);
+            sim_effect_command(world, fault, leader, "add_server", node);
             return;
         }
     }
 }
 
-static void remove_one(struct sim_world *world, uint32_t leader, const struct sim_view *view)
+static void remove_one(struct sim_world *world, uint32_t fault, uint32_t leader,
+                       const struct sim_view *view)
 {
     uint32_t last = view->voters[0];
     for (uint32_t i = 1; i < view->voter_count; i++) {
         last = view->voters[i] > last ? view->voters[i] : last;
     }
-    sim_effect_command(world, leader, "remove_server", last);
+    sim_effect_command(world, fault, leader, "remove_server", last);
 }
 
 /* False if there is no node to stop. */
@@ -123,23 +125,23 @@ static bool stop_one(struct sim_world *world, const struct sim_plan_group *group
 }
 
 /* The same for a group whose leader changes the membership. */
-static bool step_voters(struct sim_world *world, const struct sim_plan_group *group,
-                        uint32_t wanted)
+static bool step_voters(struct sim_world *world, uint32_t fault, uint32_t wanted)
 {
+    const struct sim_plan_group *group = group_of(world, fault);
     struct sim_view view = {0};
     const uint32_t leader = leader_of(world, group, &view);
     if (leader == SIM_NOBODY || view.old_voter_count > 0 || view.config_index > view.commit_index) {
         return true;
     }
     if (view.voter_count < wanted) {
-        add_one(world, group, leader, &view);
+        add_one(world, fault, leader, &view);
         return true;
     }
     if (stop_one(world, group, &view)) {
         return true;
     }
     if (view.voter_count > wanted) {
-        remove_one(world, leader, &view);
+        remove_one(world, fault, leader, &view);
         return true;
     }
     return false;
@@ -166,9 +168,10 @@ void sim_scale_step(struct sim_world *world, uint32_t fault, uint64_t order)
         return;
     }
     const uint32_t wanted = f->amount < group->node_count ? (uint32_t)f->amount : group->node_count;
-    const bool more = sim_consensus_of(&world->nodes[group->first_node])
-                          ? step_voters(world, group, wanted)
-                          : step_members(world, group, wanted);
+    const bool voters = sim_consensus_of(&world->nodes[group->first_node]) != NULL;
+    const bool more =
+        voters ? step_voters(world, fault, wanted) : step_members(world, group, wanted);
+    sim_fault_note(world, fault, more && !voters ? SIM_STRUCK : SIM_MISS_SAME);
     if (more) {
         sim_world_push(world, sim_add_sat(world->now_ns, f->step_ns), SIM_PEND_FAULT, fault,
                        SIM_FAULT_EVENT_SCALE, order);

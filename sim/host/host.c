@@ -89,6 +89,7 @@ static inline void run_event(struct sim_world *world, struct sim_env *env, uint3
     struct sim_event event = {.from = SIM_NOBODY};
     struct sim_operation operation; /* Of a request. */
     struct sim_message *m = NULL;
+    uint32_t fault = SIM_NOBODY; /* That gives a command. */
     world->handled++;
     world->answering = SIM_NO_KEEP_ALIVE;
     switch (kind) {
@@ -146,6 +147,8 @@ static inline void run_event(struct sim_world *world, struct sim_env *env, uint3
         env->work++;
         if (data != 0) {
             struct sim_command *command = (struct sim_command *)(uintptr_t)data;
+            fault = command->fault;
+            world->refused = false;
             event.command = command->command;
             event.from = command->peer;
             event.peers = command->peers;
@@ -157,6 +160,9 @@ static inline void run_event(struct sim_world *world, struct sim_env *env, uint3
     }
     sim_world_dispatch(world, env, &event);
     sim_net_release(world, m);
+    if (SIM_UNLIKELY(fault != SIM_NOBODY)) {
+        sim_fault_note(world, fault, world->refused ? SIM_MISS_REFUSED : SIM_STRUCK);
+    }
     if (SIM_UNLIKELY(kind == SIM_PEND_BOOT)) {
         (void)sim_at_call(env, SIM_CALL_START, true, NULL);
     }

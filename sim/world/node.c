@@ -446,6 +446,11 @@ void sim_publish(struct sim_env *env, uint32_t fact, int64_t value)
     }
 }
 
+void sim_refuse_command(struct sim_env *env)
+{
+    env->world->refused = true;
+}
+
 /* A record holds two words, so a tell with more has several consecutive records. */
 void sim_tell(struct sim_env *env, uint32_t tell, const uint64_t *words, uint32_t count)
 {

@@ -111,6 +111,8 @@ enum sim_miss {
     SIM_STRUCK,
     SIM_MISS_RESTART, /* It changed a setting that a program reads only when it starts. */
     SIM_MISS_REFUSED,
+    SIM_MISS_IDLE, /* It slowed nodes that need no cpu time. */
+    SIM_MISS_SAME,
     SIM_MISS_DOWN,
     SIM_MISS_TARGET,
     SIM_MISS_CALL,
@@ -118,6 +120,8 @@ enum sim_miss {
     SIM_MISS_TIME,
 };
 enum sim_miss sim_world_fault_miss(const struct sim_world *world, uint32_t fault);
+/* Has a fault that the swarm drew had an effect? */
+bool sim_world_swarm_struck(const struct sim_world *world);
 /* Was the message sent that this fate of the plan names? */
 bool sim_world_fate_applied(const struct sim_world *world, uint32_t fate);
 

@@ -115,6 +115,7 @@ struct sim_waiting { /* In a host's run queue: an event that waits for the cpu. 
 };
 
 struct sim_command { /* On its way to a node; SIM_PEND_FAULT of a host. */
+    uint32_t fault;
     uint32_t command;
     uint32_t peer;
     uint64_t peers;
@@ -249,6 +250,7 @@ struct sim_world {
     uint32_t node_count;
     uint32_t server_count; /* The first ones; the rest are clients. */
     uint32_t current;      /* Node whose code runs, or SIM_NOBODY. */
+    bool refused;          /* That node has refused the command that it was given. */
     uint8_t answering;     /* The class of its first message to each peer: enum sim_keep_alive. */
     uint8_t sending;       /* The class of the message being sent. */
     const struct sim_message *sent; /* Valid while a sink gets the record of its sending. */
@@ -455,6 +457,8 @@ static inline void sim_faults_call(struct sim_env *env, enum sim_tied_call kind,
     }
 }
 void sim_faults_strike(struct sim_world *world); /* Begin the faults that are due. */
+/* Note what a fault did to one target. */
+void sim_fault_note(const struct sim_world *world, uint32_t fault, enum sim_miss miss);
 /* A node has started, and so has read the settings that administrators changed. */
 void sim_faults_booted(struct sim_world *world, uint32_t node);
 /* Keep an arriving message, if its link is held. */

@@ -160,8 +160,8 @@ Test(recording, builds_outcomes_from_the_same_schema)
                                     -1, &s, NULL),
                  SQLITE_OK);
     cr_assert_eq(sqlite3_step(s), SQLITE_ROW);
-    cr_expect_eq(sqlite3_column_int(s, 0), 27, "fourteen tables and thirteen views");
-    cr_expect_eq(sqlite3_column_int(s, 1), 27);
+    cr_expect_eq(sqlite3_column_int(s, 0), 28, "fifteen tables and thirteen views");
+    cr_expect_eq(sqlite3_column_int(s, 1), 28);
     sqlite3_finalize(s);
     sqlite3_close(db);
 }

@@ -276,6 +276,10 @@ void sim_publish(struct sim_env *env, uint32_t fact, int64_t value)
     env->facts[fact] = value;
 }
 
+void sim_refuse_command(struct sim_env *env)
+{
+}
+
 void sim_applied(struct sim_env *env, uint64_t index, uint64_t term, uint64_t digest,
                  const struct sim_operation *operation, bool took_effect)
 {

@@ -204,6 +204,8 @@ void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim
         kafka_ask_controller(b, env, KAFKA_ELECT_LEADERS, &out);
     } else if (event->command == KAFKA_COMMAND_REPLACE && event->peers) {
         take_replicas(b, env, __builtin_ctzll(event->peers));
+    } else {
+        sim_refuse_command(env);
     }
 }
 

@@ -217,6 +217,7 @@ static void obey(struct kafka_quorum *q, struct sim_env *env, const struct sim_e
     const enum kafka_error error =
         (event->command == ADD_VOTER ? kafka_voters_add : kafka_voters_remove)(q, env, place);
     if (error) {
+        sim_refuse_command(env);
         sim_log(env, "%s is refused: %s", kafka_quorum_commands[event->command],
                 kafka_error_name(error));
     }

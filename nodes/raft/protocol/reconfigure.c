@@ -84,6 +84,7 @@ static uint64_t meant(const struct raft *r, struct sim_env *env, uint32_t comman
 static void refuse(struct raft *r, struct sim_env *env)
 {
     sim_publish(env, RAFT_FACT_REFUSED, ++r->membership.refused);
+    sim_refuse_command(env);
 }
 
 void raft_on_membership_command(struct raft *r, struct sim_env *env, const struct sim_event *event)

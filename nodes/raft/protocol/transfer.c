@@ -39,11 +39,11 @@ static uint32_t best_peer(const struct raft *r)
     return best;
 }
 
-static void begin(struct raft *r, struct sim_env *env, uint32_t place, bool leaving_disk)
+static bool begin(struct raft *r, struct sim_env *env, uint32_t place, bool leaving_disk)
 {
     if (r->role != SIM_ROLE_LEADER || place >= r->member_count || r->members[place] == r->self ||
         !r->peers[place].voter) {
-        return;
+        return false;
     }
     r->transfer_target = r->members[place];
     r->transfer_told = false;
@@ -52,14 +52,16 @@ static void begin(struct raft *r, struct sim_env *env, uint32_t place, bool leav
     sim_timer_set(env, RAFT_TIMER_TRANSFER, r->config.election_high_ns);
     raft_batch_end(r, env);
     raft_transfer_check(r, env);
+    return true;
 }
 
 /* Refuse a target that is dead or cut off, since writes would wait for it in vain. */
 void raft_transfer_start(struct raft *r, struct sim_env *env, uint32_t target)
 {
     const uint32_t place = target == SIM_NOBODY ? best_peer(r) : raft_place(r, target);
-    if (place < r->member_count && (raft_answers(r, place) || raft_has_bug(r, RAFT_R57))) {
-        begin(r, env, place, false);
+    if (place >= r->member_count || !(raft_answers(r, place) || raft_has_bug(r, RAFT_R57)) ||
+        !begin(r, env, place, false)) {
+        sim_refuse_command(env);
     }
 }
 

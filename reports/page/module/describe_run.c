@@ -7,6 +7,7 @@
 #include "reports/base/verdict.h"
 #include "reports/page/module/describe.h"
 #include "reports/story/result_json.h"
+#include "scenarios/src/run/evidence.h"
 #include "scenarios/src/run/outcome.h"
 #include "sim/world/inspect.h"
 
@@ -52,7 +53,12 @@ static void add_bound(cJSON *row, const struct sim_plan *plan, const struct sim_
 
 cJSON *page_describe_result(const struct scenario *scenario, const struct sim_world *world)
 {
-    cJSON *result = result_json_run(scenario, world, 0, outcome_met(world));
+    struct gaps gaps = {0};
+    if (sim_world_has_ended(world)) {
+        evidence_gaps_of_run(scenario, world, &gaps);
+    }
+    cJSON *result = result_json_run(scenario, world, 0, outcome_met(world) && !gaps.inconclusive);
+    gaps_json(&gaps, result);
     char text[24]; /* JavaScript's numbers have 53 bits. */
     (void)snprintf(text, sizeof text, "%" PRIu64, sim_world_seed(world));
     cJSON_ReplaceItemInObject(result, "seed", cJSON_CreateString(text));

@@ -7,26 +7,37 @@
 #include "scenarios/src/run/outcome.h"
 #include "sim/base/text.h"
 
-/* The order of the bytes: checks; writes and reads of each group; faults; fates. */
+/* The order of the bytes: checks; the expected failure; writes and reads of each group; faults;
+ * fates; swarm. */
 static size_t faults_at(const struct sim_plan *plan)
 {
-    return 1 + 2 * (size_t)plan->group_count;
+    return 2 + 2 * (size_t)plan->group_count;
 }
 
 size_t evidence_bytes(const struct sim_plan *plan)
 {
-    return faults_at(plan) + plan->fault_count + plan->fate_count;
+    return faults_at(plan) + plan->fault_count + plan->fate_count + (plan->swarm_count > 0);
 }
 
 void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world, uint8_t *evidence)
 {
     const struct sim_plan *own = sim_world_plan(world);
     bool tested = false;
+    bool crash_tested = false;
+    bool has_others = false;
+    bool demonstrated = false;
     for (uint32_t i = 0; i < own->check_count; i++) {
         const struct sim_plan_check *c = &own->checks[i];
-        tested |= sim_world_check(world, c->group, c->check)->verdict != SIM_VACUOUS;
+        const bool crash = c->check == SIM_CHECK_CRASH_FREE;
+        has_others |= !crash;
+        const uint32_t verdict = sim_world_check(world, c->group, c->check)->verdict;
+        *(crash ? &crash_tested : &tested) |= verdict != SIM_VACUOUS;
+        demonstrated |= (outcome_expects_finding(c) && outcome_is_finding(verdict)) ||
+                        (c->expected == SIM_UNAVAILABLE && verdict == SIM_UNAVAILABLE);
     }
-    *evidence++ = !tested;
+    /* Any run tests crash_free, so it is evidence only if nothing else was asked. */
+    *evidence++ = !(has_others ? tested : crash_tested);
+    *evidence++ = !demonstrated;
     for (uint32_t i = 0; i < 2 * plan->group_count; i++) {
         *evidence++ = (uint8_t)sim_world_answers(world, i / 2, i % 2);
     }
@@ -35,6 +46,9 @@ void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world,
     }
     for (uint32_t i = 0; i < plan->fate_count; i++) {
         *evidence++ = !sim_world_fate_applied(world, i);
+    }
+    if (plan->swarm_count > 0) {
+        *evidence = !sim_world_swarm_struck(world);
     }
 }
 
@@ -47,31 +61,28 @@ void evidence_add(const struct sim_plan *plan, uint8_t *sum, uint64_t runs, cons
 
 /* ---- What the scenario accepts --------------------------------------------------------------- */
 
-static bool demonstrates_failure(const struct sim_plan *plan)
+/* Does the limit ask for more than nothing? */
+static bool demands(const struct sim_bound *bound)
 {
+    return bound->relation == SIM_MORE ||
+           (bound->relation != SIM_AT_MOST && bound->relation != SIM_LESS && bound->value > 0);
+}
+
+/* Does a limit state how much of a measure the scenario needs? An upper limit on a count does not,
+ * unless it is 0: it holds by accident when nothing happens. */
+static bool states_need(const struct sim_plan *plan, const struct sim_measure *measure,
+                        const struct sim_bound *bound, const char *const *names)
+{
+    const struct sim_metric_info info = sim_measure_info(plan, measure);
     bool found = false;
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        found |= outcome_expects_finding(c) || c->expected == SIM_UNAVAILABLE;
-    }
-    return found;
-}
-
-/* A name that ends in an underscore stands for all that begin with it. */
-static bool is_among(const struct sim_plan *plan, const struct sim_measure *measure,
-                     const char *const *names)
-{
-    const char *name = sim_measure_info(plan, measure).name;
     for (; *names; names++) {
+        /* A name that ends in an underscore stands for all that begin with it. */
         const size_t length = strlen(*names);
-        if (strncmp(name, *names, length + ((*names)[length - 1] != '_')) == 0) {
-            return true;
-        }
+        found |= strncmp(info.name, *names, length + ((*names)[length - 1] != '_')) == 0;
     }
-    return false;
+    return found && (demands(bound) || bound->value == 0 || info.unit == SIM_UNIT_PPM);
 }
 
-/* A limit on such a measure states how much evidence the scenario needs. */
 static bool limits(const struct scenario *scenario, const char *const *names)
 {
     const struct sim_plan *plan = &scenario->plan;
@@ -80,25 +91,26 @@ static bool limits(const struct scenario *scenario, const char *const *names)
         const struct sim_plan_check *c = &plan->checks[i];
         if (sim_check_is_bound(c->check)) {
             const struct sim_measure measure = sim_check_measure(c->group, c->check);
-            found |= is_among(plan, &measure, names);
+            found |= states_need(plan, &measure, &c->bound, names);
         }
     }
     for (uint32_t i = 0; i < scenario->over_seeds_count; i++) {
         const struct over_seeds *o = &scenario->over_seeds[i];
-        found |= o->kind != OVER_VERDICT && is_among(plan, &o->measure, names);
+        found |=
+            o->kind != OVER_VERDICT &&
+            states_need(plan, &o->measure, o->kind == OVER_SHARE ? &o->within : &o->bound, names);
     }
     return found;
 }
 
-/* A lower limit on a measure of a group is evidence of the scenario's own choice. */
+/* Does the scenario demand some of a measure that a model of the group's system keeps? */
 static bool demands_activity(const struct sim_plan *plan, uint32_t group)
 {
     bool found = false;
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
-        found |= sim_check_is_bound(c->check) && outcome_same_system(plan, group, c->group) &&
-                 c->bound.relation != SIM_AT_MOST && c->bound.relation != SIM_LESS &&
-                 (c->bound.value > 0 || c->bound.relation == SIM_MORE);
+        found |= sim_check_is_bound(c->check) && sim_check_measure(c->group, c->check).figure &&
+                 outcome_same_system(plan, group, c->group) && demands(&c->bound);
     }
     return found;
 }
@@ -108,7 +120,7 @@ static bool serves_others(const struct sim_plan *plan, uint32_t group, const uin
 {
     bool found = false;
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        found |= g != group && evidence[1 + 2 * g] == SIM_ANSWERED &&
+        found |= g != group && evidence[2 + 2 * g] == SIM_ANSWERED &&
                  outcome_same_system(plan, group, g);
     }
     return found;
@@ -116,33 +128,46 @@ static bool serves_others(const struct sim_plan *plan, uint32_t group, const uin
 
 /* ---- Gaps ------------------------------------------------------------------------------------ */
 
-/* Returns whether it has added a gap. */
-static bool add_unanswered(const struct sim_plan *plan, uint32_t group, const uint8_t answers[2],
-                           const char *runs, struct gaps *gaps)
+/* What the gaps of one result have in common. */
+struct judged {
+    const struct scenario *scenario;
+    const char *runs; /* Follows a verb: "", or " in any run". */
+    bool many;
+    bool accepts_all;
+    struct gaps *gaps;
+};
+
+static void add_unanswered(const struct judged *j, uint32_t group, const uint8_t *evidence)
 {
+    static const char *const of_service[] = {
+        "operations_ok",      "acked", "write_success_", "read_success_", "write_availability_",
+        "read_availability_", NULL};
+    const struct sim_plan *plan = &j->scenario->plan;
     const char *name = plan->groups[group].name;
+    const uint8_t *answers = &evidence[2 + 2 * group];
     const bool served = answers[0] == SIM_ANSWERED || answers[1] == SIM_ANSWERED;
+    const bool accepted = j->accepts_all || limits(j->scenario, of_service) ||
+                          demands_activity(plan, group) || serves_others(plan, group, evidence);
     if (answers[0] == SIM_UNANSWERED || answers[1] == SIM_UNANSWERED) {
-        gaps_add(gaps, GAP_NOTHING_TESTED, "no %s of %s succeeded%s",
-                 !served                        ? "operation"
-                 : answers[0] == SIM_UNANSWERED ? "write"
-                                                : "read",
-                 name, runs);
-        return true;
+        gaps_note(j->gaps, accepted, GAP_NOTHING_TESTED, "no %s of %s succeeded%s",
+                  !served                        ? "operation"
+                  : answers[0] == SIM_UNANSWERED ? "write"
+                                                 : "read",
+                  name, j->runs);
+    } else if (!served && sim_group_has_clients(plan, group)) {
+        gaps_note(j->gaps, accepted, GAP_NOTHING_TESTED, "the clients of %s began no operation%s",
+                  name, j->runs);
     }
-    if (!served && sim_group_has_clients(plan, group)) {
-        gaps_add(gaps, GAP_NOTHING_TESTED, "the clients of %s began no operation%s", name, runs);
-        return true;
-    }
-    return false;
 }
 
-static void add_fault(const struct sim_fault *f, enum sim_miss miss, const char *runs,
-                      struct gaps *gaps)
+static void add_fault(const struct judged *j, const struct sim_fault *f, enum sim_miss miss,
+                      bool others_struck)
 {
     static const char *const reasons[] = {
         [SIM_MISS_RESTART] = "a program reads that setting when it starts, and none restarted",
-        [SIM_MISS_REFUSED] = "its nodes do not accept that value",
+        [SIM_MISS_REFUSED] = "its nodes refused it",
+        [SIM_MISS_IDLE] = "its nodes need no cpu time; set \"cpu\" in their \"host\"",
+        [SIM_MISS_SAME] = "it changed nothing",
         [SIM_MISS_DOWN] = "its nodes were down",
         [SIM_MISS_TARGET] = "it selected no node at that time",
         [SIM_MISS_CALL] = "its nodes did not make that call in time",
@@ -157,78 +182,87 @@ static void add_fault(const struct sim_fault *f, enum sim_miss miss, const char 
         SIM_APPEND(when, "%s %s", f->when.present || f->spread_ns ? "from" : "at",
                    sim_measure_text(f->at_ns, SIM_UNIT_NS, (char[32]){0}));
     }
-    gaps_add(gaps, GAP_NO_EFFECT, "the fault \"%s\" %s never took effect%s, because %s",
-             sim_fault_kind_name(f->kind), when, runs, reasons[miss]);
+    char measure[SIM_NAME_MAX] = "faults_";
+    SIM_APPEND(measure, "%s", sim_fault_kind_name(f->kind));
+    /* It reached its nodes, whose state depends on the seed and on the other faults. */
+    const bool by_chance = miss <= SIM_MISS_DOWN && f->kind != SIM_FAULT_ADMIN_SET;
+    const bool accepted = j->accepts_all || (by_chance && others_struck) ||
+                          limits(j->scenario, (const char *const[]){"faults", measure, NULL});
+    gaps_note(j->gaps, accepted, GAP_NO_EFFECT,
+              "the fault \"%s\" %s never took effect%s, because %s", sim_fault_kind_name(f->kind),
+              when, j->runs, reasons[miss]);
 }
 
-/* Returns whether the run must fail. The seed decides which messages are sent, and other faults
- * which nodes are down. So these two causes fail it only if nothing else took effect. */
-static bool add_ineffective(const struct sim_plan *plan, const uint8_t *evidence, const char *runs,
-                            struct gaps *gaps)
+static void add_ineffective(const struct judged *j, const uint8_t *misses)
 {
-    bool any = false;
-    uint32_t missed = 0;
-    for (uint32_t i = 0; i < plan->fault_count + plan->fate_count; i++) {
-        any |= evidence[i] && ++missed == plan->fault_count + plan->fate_count;
-        if (evidence[i] && i < plan->fault_count) {
-            any |= evidence[i] != SIM_MISS_DOWN || plan->faults[i].kind == SIM_FAULT_ADMIN_SET;
-            add_fault(&plan->faults[i], evidence[i], runs, gaps);
-        } else if (evidence[i]) {
-            const struct sim_fate_override *o = &plan->fates[i - plan->fault_count];
-            gaps_add(gaps, GAP_NO_EFFECT,
-                     "the fate of message %" PRIu64 " from %s to %s never took effect%s, because "
-                     "that message was not sent",
-                     o->ordinal, plan->nodes[o->from].name, plan->nodes[o->to].name, runs);
+    const struct sim_plan *plan = &j->scenario->plan;
+    const size_t count = evidence_bytes(plan) - faults_at(plan);
+    bool struck = false;
+    for (size_t i = 0; i < count; i++) {
+        struck |=
+            !misses[i] && (i >= plan->fault_count ||
+                           !(sim_fault_infos[plan->faults[i].kind].flags & SIM_FAULT_OF_NOTHING));
+    }
+    for (uint32_t i = 0; i < plan->fault_count; i++, misses++) {
+        if (*misses) {
+            add_fault(j, &plan->faults[i], *misses, struck);
         }
     }
-    return any;
+    const bool accepted =
+        j->accepts_all || struck || limits(j->scenario, (const char *const[]){"faults", NULL});
+    for (uint32_t i = 0; i < plan->fate_count; i++, misses++) {
+        const struct sim_fate_override *o = &plan->fates[i];
+        if (*misses) {
+            gaps_note(j->gaps, accepted, GAP_NO_EFFECT,
+                      "the fate of message %" PRIu64 " from %s to %s never took effect%s, because "
+                      "that message was not sent",
+                      o->ordinal, plan->nodes[o->from].name, plan->nodes[o->to].name, j->runs);
+        }
+    }
+    if (plan->swarm_count > 0 && *misses) {
+        /* By design, some seeds have no fault. */
+        gaps_note(j->gaps, accepted || !j->many, GAP_NO_EFFECT,
+                  "the swarm drew no fault that took effect%s", j->runs);
+    }
 }
 
-bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
+void evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
                    struct gaps *gaps)
 {
-    static const char *const of_service[] = {
-        "operations_ok",      "acked", "write_success_", "read_success_", "write_availability_",
-        "read_availability_", NULL};
-    static const char *const of_faults[] = {"faults", "faults_", NULL};
     const struct sim_plan *plan = &scenario->plan;
-    const char *where = many ? " in any run" : "";
-    bool unanswered = false;
+    const struct judged j = {scenario, many ? " in any run" : "", many,
+                             !evidence[1] || plan->check_count == 0, gaps};
     if (evidence[0]) {
-        gaps_add(gaps, GAP_NOTHING_TESTED, "no check was %s%s", plan->check_count ? "tested" : "on",
-                 where);
+        gaps_note(gaps, j.accepts_all, GAP_NOTHING_TESTED, "no check was %s%s",
+                  plan->check_count ? "tested" : "on", j.runs);
     }
-    for (uint32_t g = 0; g < plan->group_count; g++) {
-        unanswered |= add_unanswered(plan, g, &evidence[1 + 2 * g], where, gaps) &&
-                      !limits(scenario, of_service) && !demands_activity(plan, g) &&
-                      !serves_others(plan, g, evidence);
+    for (uint32_t group = 0; group < plan->group_count; group++) {
+        add_unanswered(&j, group, evidence);
     }
-    const bool ineffective = add_ineffective(plan, &evidence[faults_at(plan)], where, gaps);
-    return demonstrates_failure(plan) || plan->check_count == 0 ||
-           (!evidence[0] && !unanswered && (!ineffective || limits(scenario, of_faults)));
+    add_ineffective(&j, &evidence[faults_at(plan)]);
 }
 
-const char *evidence_conclusion(bool met, bool accepted, const struct gaps *gaps)
+const char *evidence_conclusion(bool met, const struct gaps *gaps)
 {
-    return !met          ? "An expectation was NOT met"
-           : !accepted   ? "Inconclusive: nothing failed, but the scenario was NOT fully tested"
+    return !met ? "An expectation was NOT met"
+           : gaps->inconclusive
+               ? "Inconclusive: nothing failed, but the scenario was NOT fully tested"
            : gaps->count ? "The expectations were met, apart from what was not tested"
                          : "Every expectation was met";
 }
 
-bool evidence_gaps_of_run(const struct scenario *scenario, const struct sim_world *world,
+void evidence_gaps_of_run(const struct scenario *scenario, const struct sim_world *world,
                           struct gaps *gaps)
 {
     if (sim_world_ended_early(world)) {
-        return true; /* It has no all-clear, and the cause of its end explains what it lacks. */
+        return; /* It has no all-clear, and the cause of its end explains what it lacks. */
     }
     uint8_t *evidence = malloc(evidence_bytes(&scenario->plan));
     if (!evidence) {
         gaps_add(gaps, GAP_NOTHING_TESTED, "there was no memory to examine the run");
-        return false;
+        return;
     }
     evidence_of_run(&scenario->plan, world, evidence);
-    const bool accepted = evidence_gaps(scenario, evidence, false, gaps);
+    evidence_gaps(scenario, evidence, false, gaps);
     free(evidence);
-    return accepted;
 }

@@ -1,6 +1,6 @@
 /* What runs must have done before their result is an all-clear: test a check, answer the reads and
- * the writes of each group's clients, and have each fault and fate of the scenario take effect.
- * Several runs lack something only if all of them do. */
+ * the writes of each group's clients, and have each fault and fate of the scenario, and its swarm,
+ * take effect. Several runs lack something only if all of them do. */
 #ifndef SCENARIOS_EVIDENCE_H
 #define SCENARIOS_EVIDENCE_H
 
@@ -18,16 +18,17 @@ void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world,
 /* Add the evidence of one more run to that of `runs` earlier ones. */
 void evidence_add(const struct sim_plan *plan, uint8_t *sum, uint64_t runs, const uint8_t *one);
 
-/* Add a gap for each thing that is lacking. Returns whether the scenario accepts them all, because
- * it demonstrates a failure, or its limits or other clients give the evidence instead. */
-bool evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
+/* Add a gap for each thing that is lacking. The scenario accepts one if the failure that it expects
+ * has occurred, or if its limits, its other clients or its other faults give the evidence instead.
+ */
+void evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, bool many,
                    struct gaps *gaps);
 
 /* The same for one run. */
-bool evidence_gaps_of_run(const struct scenario *scenario, const struct sim_world *world,
+void evidence_gaps_of_run(const struct scenario *scenario, const struct sim_world *world,
                           struct gaps *gaps);
 
 /* The sentence that sums a result up, without its full stop. `met` is about the verdicts alone. */
-const char *evidence_conclusion(bool met, bool accepted, const struct gaps *gaps);
+const char *evidence_conclusion(bool met, const struct gaps *gaps);
 
 #endif

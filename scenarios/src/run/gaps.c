@@ -3,16 +3,21 @@
 #include <stdarg.h>
 #include <string.h>
 
-static const char *const kind_names[] = {
-    [GAP_NOTHING_TESTED] = "nothing_tested",
-    [GAP_WORKER_DIED] = "worker_died",
-    [GAP_NO_EFFECT] = "no_effect",
-    [GAP_NOT_UNDERSTOOD] = "not_understood",
-};
-
-void gaps_add(struct gaps *gaps, enum gap_kind kind, const char *format, ...)
+const char *gaps_kind_name(enum gap_kind kind)
 {
-    struct gap gap = {.kind = kind};
+    static const char *const names[] = {
+        [GAP_NOTHING_TESTED] = "nothing_tested",
+        [GAP_WORKER_DIED] = "worker_died",
+        [GAP_NO_EFFECT] = "no_effect",
+        [GAP_NOT_UNDERSTOOD] = "not_understood",
+    };
+    return names[kind];
+}
+
+void gaps_note(struct gaps *gaps, bool accepted, enum gap_kind kind, const char *format, ...)
+{
+    struct gap gap = {.kind = kind, .accepted = accepted};
+    gaps->inconclusive |= !accepted;
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(gap.text, sizeof gap.text, format, arguments);
@@ -44,8 +49,9 @@ void gaps_json(const struct gaps *gaps, cJSON *object)
     cJSON *array = cJSON_AddArrayToObject(object, "gaps");
     for (uint32_t i = 0; array && i < gaps->count; i++) {
         cJSON *gap = cJSON_CreateObject();
-        (void)cJSON_AddStringToObject(gap, "kind", kind_names[gaps->items[i].kind]);
+        (void)cJSON_AddStringToObject(gap, "kind", gaps_kind_name(gaps->items[i].kind));
         (void)cJSON_AddStringToObject(gap, "text", gaps->items[i].text);
+        (void)cJSON_AddBoolToObject(gap, "accepted", gaps->items[i].accepted);
         (void)cJSON_AddItemToArray(array, gap);
     }
     (void)cJSON_AddNumberToObject(object, "gaps_left_out", gaps->more);

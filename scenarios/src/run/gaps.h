@@ -5,6 +5,7 @@
 #define SCENARIOS_GAPS_H
 
 #include <cjson/cJSON.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -20,21 +21,26 @@ enum gap_kind {
 /* All zero is the empty list. It owns no memory. */
 struct gaps {
     uint32_t count;
-    uint32_t more; /* Gaps beyond GAPS_MAX are only counted. */
+    uint32_t more;     /* Gaps beyond GAPS_MAX are only counted. */
+    bool inconclusive; /* It has a gap that is not accepted. */
     struct gap {
         enum gap_kind kind;
+        bool accepted;
         char text[400]; /* A sentence, without a capital and a full stop. */
     } items[GAPS_MAX];
 };
 
 /* Add a gap, unless the list has the same one. */
-void gaps_add(struct gaps *gaps, enum gap_kind kind, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void gaps_note(struct gaps *gaps, bool accepted, enum gap_kind kind, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+#define gaps_add(gaps, ...) gaps_note(gaps, false, __VA_ARGS__)
+
+const char *gaps_kind_name(enum gap_kind kind);
 
 /* Print a line "Not tested: TEXT." for each gap. */
 void gaps_print(const struct gaps *gaps, FILE *stream);
 
-/* Add the keys "gaps", an array of {"kind", "text"}, and "gaps_left_out". */
+/* Add the keys "gaps", an array of {"kind", "text", "accepted"}, and "gaps_left_out". */
 void gaps_json(const struct gaps *gaps, cJSON *object);
 
 #endif

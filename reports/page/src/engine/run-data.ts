@@ -137,6 +137,8 @@ function limitsReached({ head, events }: Trace): string[] {
     );
   else if (head.result.atEventLimit)
     notices.push('This run stopped early, at the scenario’s max_events.');
+  for (const gap of head.result.gaps ?? [])
+    if (!gap.accepted) notices.push(`Not tested: ${gap.text}.`);
   if (head.writesEndNs)
     notices.push(
       `There are too many writes to draw, so those after ${(head.writesEndNs / 1e9).toFixed(1)} s are left out. The measures include all of them.`,

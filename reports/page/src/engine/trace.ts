@@ -23,6 +23,8 @@ export interface RawResult {
   met: boolean;
   /** It was cut short by `max_events`, or by the page's own limit. */
   atEventLimit?: boolean;
+  /** What the run did not test. */
+  gaps?: { text: string; accepted: boolean }[];
   checks: (Omit<Check, 'atNs' | 'bound'> & {
     at_ns: number | null;
     event: number | null;
