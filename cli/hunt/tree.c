@@ -157,7 +157,7 @@ static void folder_of(const char *file, char folder[PATH_MAX])
 /* A setting that is a path even without a dot or slash. */
 static bool is_binary(const cJSON *value)
 {
-    return value->string && strcmp(value->string, "binary") == 0;
+    return value && value->string && strcmp(value->string, "binary") == 0;
 }
 
 static void replace_texts(cJSON *value, const char *old, const char *text)
@@ -165,7 +165,7 @@ static void replace_texts(cJSON *value, const char *old, const char *text)
     for (cJSON *inner = value ? value->child : NULL; inner; inner = inner->next) {
         replace_texts(inner, old, text);
     }
-    if (cJSON_IsString(value) && strcmp(value->valuestring, old) == 0) {
+    if (value && cJSON_IsString(value) && strcmp(value->valuestring, old) == 0) {
         (void)cJSON_SetValuestring(value, text);
     }
 }
