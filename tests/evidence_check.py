@@ -128,6 +128,12 @@ def test_another_system_gives_no_evidence():
     judged(file, ("nothing_tested", "no operation of n succeeded"), code=1)
 
 
+def test_other_clients_of_the_system_give_the_evidence():
+    file = ROOT / "scenarios/kafka/K30_late_produce_is_refused.json"
+    [gap] = fallacy("run", file, "--json")["gaps"]
+    assert gap["accepted"] and "no operation of payments" in gap["text"], gap
+
+
 def test_a_fault_never_took_effect():
     for faults, reason in [
         ([NEVER], "its condition was never met"),

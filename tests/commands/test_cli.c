@@ -260,6 +260,7 @@ Test(cli, a_killed_worker_is_a_finding)
 {
     cr_expect_eq(disturbed_sweep("kill -9 $(cut -d ' ' -f 1 $children)"), 1);
     shell("grep -q 'crash_free worker died in 1 of 4 seeds' $D/said");
+    shell("grep -q '^Not tested: 1 of 4 seeds, because a worker process died' $D/said");
     shell("grep -q '^4 seeds in' $D/said");
 }
 

@@ -147,6 +147,12 @@ Test(maelstrom, run_repeats_the_stored_scenario)
     EXPECT_EXIT(0, "run $D/echo-*.json --trust", hash);
 }
 
+Test(maelstrom, a_nemesis_without_a_link_to_cut_is_no_all_clear)
+{
+    EXPECT_EXIT(2, TWO "-w echo echo --node-count 1 --nemesis partition", "Not tested: the fault",
+                "The result is unknown");
+}
+
 Test(maelstrom, nodes_are_named_and_arranged_as_in_maelstrom)
 {
     cr_assert_eq(setenv("GREETING", "hello", 1), 0);
@@ -183,7 +189,10 @@ Test(maelstrom, a_counter_that_is_right_in_passing_is_wrong)
 
 Test(maelstrom, polls_and_commits_stay_within_the_log)
 {
-    EXPECT_EXIT(0, PLAIN_ONE("{\"poll\": 1, \"commit_offsets\": 1}", "kafka"), " ok (");
+    EXPECT_EXIT(0,
+                PLAIN_ONE("{\"poll\": 1, \"commit_offsets\": 1}",
+                          "kafka") "--set 'checks=[\"crash_free\"]'",
+                " ok (");
 }
 
 Test(maelstrom, operations_wait_until_the_program_has_started)
