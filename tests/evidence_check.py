@@ -315,6 +315,16 @@ def test_a_read_of_nil_after_a_write_is_no_all_clear():
         assert fallacy("check", "h.edn", "--json", code=code)["files"][0]["verdict"] == verdict
 
 
+def test_a_read_before_all_writes_tests_only_a_stated_initial_value():
+    read, write = (f"{{:process 0, :type :invoke, :f :{f}, :value {asked}}}\n"
+                   f"{{:process 0, :type :ok, :f :{f}, :value {result}}}\n"
+                   for f, asked, result in (("read", "nil", 0), ("write", 1, 1)))
+    for text, code in (read + write, 0), (read + write.replace(":ok", ":fail"), 1):
+        Path("h.edn").write_text(text)
+        [file] = fallacy("check", "h.edn", "--initial", 0, "--json", code=code)["files"]
+        assert [gap["accepted"] for gap in file["gaps"]] == [code == 0], file
+
+
 # ---- Violations that a scenario accepts without naming them
 
 LOST_ENTRY = {**json.loads((ROOT / "scenarios/bugs/R07_ack_before_fsync.json").read_text()),

@@ -299,7 +299,7 @@ static enum sim_status judge(const struct check_file *file, struct check_answer 
     enum sim_status status = SIM_EINVAL;
     for (size_t i = 0; i < sizeof judges / sizeof judges[0]; i++) {
         if (judges[i](file, answer, &status)) {
-            if (answer->result.verdict == SIM_HOLDS && answer->gaps.count > 0) {
+            if (answer->result.verdict == SIM_HOLDS && answer->gaps.inconclusive) {
                 const bool untested = answer->gaps.items[0].kind == GAP_NOTHING_TESTED;
                 answer->result.verdict = untested ? SIM_VACUOUS : SIM_UNKNOWN;
             }

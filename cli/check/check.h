@@ -32,7 +32,7 @@ struct check_answer {
     struct sim_consistency_result result; /* Released by the command. */
     struct check_line *lines;             /* Heap; one for each operation of the witness. */
     struct history_problem problem;       /* Of SIM_EINVAL and SIM_ENOMEM. */
-    struct gaps gaps;                     /* With any, the history does not hold. */
+    struct gaps gaps;                     /* If they are inconclusive, it does not hold. */
 };
 
 /* What an operation, or a part of a transaction, is known to have done with a key. */
@@ -47,6 +47,7 @@ struct check_access {
 struct check_accesses {
     struct check_access *list; /* Heap; NULL if there was no memory. */
     size_t count, key_count;
+    bool read_initial; /* A read returned an initial value that the user or the file has stated. */
 };
 
 /* Add a gap if the accesses have not tested the model `check` (enum sim_check; SIM_CHECK_COUNT for

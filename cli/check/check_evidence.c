@@ -69,13 +69,15 @@ static void keep_constrained(struct check_accesses *all, const struct guarantee 
     }
 }
 
-static const char *general_lack(const struct check_accesses *all)
+/* Reads that came before all writes have still tested a stated initial value: `accepted`. */
+static const char *general_lack(const struct check_accesses *all, bool *accepted)
 {
     bool read = false, written = false;
     for (const struct check_access *a = all->list; a < all->list + all->count; a++) {
         read |= a->reads;
         written |= a->writes;
     }
+    *accepted = all->read_initial && written;
     return read && written ? "no read could have seen a write, because each ended before another "
                              "operation wrote its key"
            : read          ? "no write succeeded"
@@ -89,15 +91,17 @@ bool check_weigh(struct check_accesses all, uint32_t check, struct check_answer 
     uint32_t *began = calloc(all.key_count + 1, sizeof *began);
     const bool good = all.list && keys && began;
     if (good && answer->result.verdict != SIM_VIOLATED) { /* A violation is its own evidence. */
-        const char *lack = has_evidence(&all, keys) ? NULL : general_lack(&all);
-        for (size_t i = 0; !lack && i < sizeof guarantees / sizeof *guarantees; i++) {
-            if (guarantees[i].check == check) {
+        bool accepted = false;
+        const char *lack = has_evidence(&all, keys) ? NULL : general_lack(&all, &accepted);
+        for (size_t i = 0; i < sizeof guarantees / sizeof *guarantees; i++) {
+            accepted &= guarantees[i].check != check;
+            if (!lack && guarantees[i].check == check) {
                 keep_constrained(&all, &guarantees[i], began);
                 lack = has_evidence(&all, keys) ? NULL : guarantees[i].lack;
             }
         }
         if (lack) {
-            gaps_add(&answer->gaps, GAP_NOTHING_TESTED, "%s", lack);
+            gaps_note(&answer->gaps, accepted, GAP_NOTHING_TESTED, "%s", lack);
         }
     }
     free(all.list);
