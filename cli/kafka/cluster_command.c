@@ -8,6 +8,7 @@
 #include "cli/common/options.h"
 #include "cli/kafka/import/survey.h"
 #include "cli/kafka/plan/change.h"
+#include "cli/kafka/sets.h"
 #include "nodes/kafka/common/server.h"
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/config/review.h"
@@ -57,32 +58,6 @@ static bool complain(const struct cluster *c, const char *file)
     return errors_in(file, c->problem_line, "%s", c->problem);
 }
 
-/* The name of the server setting in "NAME=VALUE"; NULL if it is none. */
-static const char *setting_in(const char *set)
-{
-    for (uint32_t i = 0; i < KAFKA_SET_COUNT; i++) {
-        const char *name = kafka_server_settings[i].name;
-        if (strncmp(set, name, strlen(name)) == 0 && set[strlen(name)] == '=') {
-            return name;
-        }
-    }
-    return NULL;
-}
-
-/* "nodes[GROUP].config.NAME=VALUE" for a server setting, else a copy; to be freed. */
-static char *with_path(const char *set, uint32_t group)
-{
-    char *text;
-    size_t size;
-    FILE *stream = cluster_text(&text, &size);
-    if (setting_in(set)) {
-        fprintf(stream, "nodes[%u].config.", group);
-    }
-    fputs(set, stream);
-    (void)fclose(stream);
-    return text;
-}
-
 /* ---- import -------------------------------------------------------------------------------- */
 
 /* For a file that a compose file or a runbook names. Anything but a regular file might never end.
@@ -115,7 +90,7 @@ static bool take_set(struct survey *s, const char *set)
         return survey_set(s, &(struct survey_pair){key, value, {"--set"}},
                           (struct survey_scope){SURVEY_ALL, SURVEY_GIVEN});
     }
-    survey_note(&s->sets, survey_own(s, with_path(set, 1)));
+    survey_note(&s->sets, survey_own(s, sets_with_path(set, 1)));
     return true;
 }
 
@@ -199,37 +174,29 @@ static void print_summary(const struct cluster *c, const struct cluster_findings
     }
 }
 
+static bool is_imported(const struct cluster *c)
+{
+    return cluster_controller(c)->settings[KAFKA_IMPORTED_IDS].low >= 0;
+}
+
 /* A line for each guess of the import, or NULL. */
 static const char *assumptions_of(const struct cluster *c)
 {
-    return cluster_controller(c)->settings[KAFKA_IMPORTED_IDS].low >= 0 ? c->scenario->source
-                                                                        : NULL;
-}
-
-/* So many lost brokers can stop __consumer_offsets; 0: the cluster has that topic, so it is judged.
- */
-static int fatal_for_groups(const struct cluster *c)
-{
-    const struct sim_value *settings = cluster_controller(c)->settings;
-    const int64_t spare =
-        settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low - settings[KAFKA_CONTROLLER_MIN_ISR].low;
-    return cluster_topic(c, kafka_own_topics[KAFKA_OFFSETS_TOPIC]) ? 0
-           : spare > 0                                             ? (int)spare + 1
-                                                                   : 1;
+    return is_imported(c) ? c->scenario->source : NULL;
 }
 
 /* What the results leave out, and the guesses that they rest on. */
 static void print_reservations(const struct cluster *c)
 {
-    const int64_t replicas =
-        cluster_controller(c)->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low;
-    const int fatal = fatal_for_groups(c);
+    const char *cause;
+    const int fatal = cluster_fatal_for_groups(c, &cause);
     if (fatal > 0) {
         printf(
-            "\nThe import did not list __consumer_offsets, so the results leave it out. With "
+            "\n%s __consumer_offsets, so the results leave it out. With "
             "offsets.topic.replication.factor=%d, losing %d broker%s can stop consumer groups%s.\n",
-            (int)replicas, fatal, SIM_PLURAL(fatal),
-            fatal == 1 ? ": it has no replica to spare" : "");
+            is_imported(c) ? "The import did not list" : "The scenario's topics do not include",
+            (int)cluster_controller(c)->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low, fatal,
+            SIM_PLURAL(fatal), cause);
     }
     cluster_print_assumptions(
         "\nThese results are not an all-clear until you have checked what the import assumed:",
@@ -301,82 +268,6 @@ static int apply_gates(const struct cluster *c, const struct cluster_findings *f
         errors_note("--fail-on: %s", reason);
     }
     return reason ? EXIT_UNMET : EXIT_MET;
-}
-
-static bool load(struct cluster *c, struct scenario *scenario, const char *file,
-                 const char *const *sets, size_t set_count)
-{
-    if (scenario_load(scenario, file, sets, set_count) != SIM_OK) {
-        errors_of_scenario(scenario);
-        return errors_add(
-            "expected a scenario, such as `fallacy kafka import` writes%s",
-            set_count > 0 ? "; --set takes a path of that scenario, or a broker setting" : "");
-    }
-    return cluster_from_scenario(c, scenario) || complain(c, file);
-}
-
-/* A setting without a path goes to the controller's group, where the import writes all settings. A
- * first load finds that group. */
-static bool find_group(const char *file, const char *setting, uint32_t *group)
-{
-    struct scenario scenario;
-    struct cluster c = {0};
-    const bool good = load(&c, &scenario, file, NULL, 0);
-    if (good) {
-        const int64_t topics = kafka_value(cluster_controller(&c), "topics");
-        *group = cluster_controller(&c)->group;
-        if (topics >= 0 && strstr(scenario.plan.texts[topics], setting)) {
-            errors_note("topics with their own %s keep it; edit their Configs and import again",
-                        setting);
-        }
-    }
-    cluster_release(&c);
-    scenario_release(&scenario);
-    return good;
-}
-
-bool cluster_place_sets(const char *file, struct option_list *sets)
-{
-    bool good = true;
-    for (size_t i = 0; i < sets->count; i++) {
-        const char *setting = setting_in(sets->items[i]);
-        uint32_t group = 0;
-        good = good && (!setting || find_group(file, setting, &group));
-        sets->items[i] = with_path(sets->items[i], group);
-    }
-    return good;
-}
-
-void cluster_release_sets(struct option_list *sets)
-{
-    for (size_t i = 0; i < sets->count; i++) {
-        free((void *)sets->items[i]);
-    }
-    free((void *)sets->items);
-}
-
-/* Each --set of a setting that the model lacks, or that every topic overrides. */
-static void find_idle_sets(const struct cluster *c, const struct option_list *sets,
-                           struct gaps *gaps)
-{
-    uint32_t own = UINT32_MAX;
-    for (uint32_t i = 0; i < c->topic_count; i++) {
-        own &= c->topics[i].own;
-    }
-    for (size_t i = 0; i < sets->count; i++) {
-        char key[100] = "";
-        (void)sscanf(sets->items[i], "%*[^.].config.%99[^=]", key);
-        const bool is_overridden =
-            (strcmp(key, "min.insync.replicas") == 0 && own >> KAFKA_CONFIG_MIN_ISR & 1) ||
-            (survey_starts(key, "unclean.leader.election.en") && own >> KAFKA_CONFIG_UNCLEAN & 1);
-        const bool is_ignored = strchr(key, '.') && !setting_in(strstr(sets->items[i], key)) &&
-                                c->scenario->without_effect &&
-                                strstr(c->scenario->without_effect, key);
-        if (is_overridden || is_ignored) {
-            gaps_add(gaps, GAP_NO_EFFECT, "--set %s, because %s", key,
-                     is_ignored ? "the model ignores it" : "every topic has its own value");
-        }
-    }
 }
 
 #define PLAN_OPTION_COUNT 5
@@ -480,20 +371,20 @@ static int examine(int argc, char **argv, bool plans)
     struct scenario scenario = {0};
     struct cluster c = {0};
     struct cluster_findings findings = {.json = json ? cJSON_CreateObject() : NULL};
-    bool good = cluster_place_sets(words[0], &sets) &&
-                load(&c, &scenario, words[0], sets.items, sets.count);
+    bool good = sets_place(words[0], &sets) && sets_load(&c, &scenario, words[0], &sets);
     for (size_t i = 0; good && i < fail_on.count; i++) {
         good = read_gates(fail_on.items[i], gates);
     }
     if (good) {
         cluster_find_gaps(&c, &findings.gaps);
-        find_idle_sets(&c, &sets, &findings.gaps);
+        sets_find_idle(&c, &sets, plans, &findings.gaps);
     }
-    cluster_release_sets(&sets);
+    sets_release(&sets);
     free((void *)fail_on.items);
     if (good && plans) {
         good = plan(&c, words[1], &given, all, &findings);
     } else if (good) {
+        cluster_find_idle_losses(&c, &findings.gaps);
         print_summary(&c, &findings);
         cluster_what_if(&c, all, &findings);
     }
@@ -502,9 +393,12 @@ static int examine(int argc, char **argv, bool plans)
                                   *findings.assumptions ? findings.assumptions : NULL);
         print_reservations(&c);
     }
-    if (good && fatal_for_groups(&c) == 1) { /* print_reservations() says so in its own words. */
-        SIM_APPEND(findings.assumptions, "No consumer group is assumed to run, because "
-                                         "__consumer_offsets has no replica to spare.\n");
+    const char *cause;
+    if (good && cluster_fatal_for_groups(&c, &cause) == 1) { /* See print_reservations(). */
+        SIM_APPEND(findings.assumptions,
+                   "No consumer group is assumed to run, because one lost broker can stop "
+                   "__consumer_offsets%s.\n",
+                   cause);
     }
     if (good && json) {
         good = print_json(&c, &findings);

@@ -493,10 +493,12 @@ Test(kafka_cluster, fails_only_on_the_conditions_that_are_named)
     EXPECT_EXIT(0, PLAN " --fail-on loss");
     EXPECT_EXIT(1, PLAN " --fail-on loss,outage", "there is an outage");
     EXPECT_EXIT(1, PLAN " --fail-on outage --fail-on loss", "there is an outage");
+    EXPECT_EXIT(0, IMPORT_GIVEN " --version 3.9");
+    EXPECT_EXIT(0, WHAT_IF " --fail-on loss,assumption");
     GIVEN(HEADER(1) PARTITION(0, "1 Replicas: 1 Isr: 1\n"), "", "destroy 1");
     EXPECT_EXIT(0, IMPORT_GIVEN " --version 3.9");
     EXPECT_EXIT(1, WHAT_IF " --fail-on outage");
-    EXPECT_EXIT(0, WHAT_IF " --fail-on loss,assumption --set offsets.topic.replication.factor=3");
+    EXPECT_EXIT(1, WHAT_IF " --fail-on assumption --set offsets.topic.replication.factor=3");
     EXPECT_EXIT(1, WHAT_IF " --fail-on assumption", "no replica to spare");
     EXPECT_EXIT(1, PLAN " --fail-on loss", "records are lost");
 }

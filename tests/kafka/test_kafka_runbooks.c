@@ -253,3 +253,89 @@ Test(kafka_runbooks, does_not_give_a_new_broker_the_id_of_a_controller)
     EXPECT_EXIT(2, PLAN " --set 'nodes[0].config[\"imported.voters\"]=\"4,5,6\"'",
                 "a controller has the id 5");
 }
+
+#define WHAT_IF "kafka what-if $D/c.json"
+
+/* Expect `reason` in the first line of what the command prints, or with NULL no gap at all. */
+static void expect_gap(const char *command, const char *set, const char *reason)
+{
+    char line[300];
+    (void)snprintf(line, sizeof line, "%s %s%s", command, *set ? "--set " : "", set);
+    cr_assert_eq(fallacy(line), 0, "%s: %s", line, output);
+    const char *first = strncmp(output, "fallacy kafka: ", 15) ? output : strchr(output, '\n') + 1;
+    cr_expect_eq(strncmp(first, "Not tested: ", 12) == 0, reason != NULL, "%s: %s", line, output);
+    cr_expect(!reason || memmem(first, strcspn(first, "\n"), reason, strlen(reason)), "%s: %s",
+              line, output);
+}
+
+Test(kafka_runbooks, a_set_must_change_what_the_command_uses)
+{
+    static const char *const cases[][3] = {
+        /* The value, and the gaps of what-if and of plan. */
+        {"min.insync.replicas=3", NULL, NULL},
+        {"min.insync.replicas=2", "already has", "already has"},
+        {"num.io.threads=8", "already has", "already has"},
+        {"num.io.threads=16", "no prediction", "take no time"},
+        {"num.io.threads=16 --set request.handler.time.us=9", "no prediction", NULL},
+        {"replica.lag.time.max.ms=9000", "no prediction", NULL},
+        {"seed=7", "no prediction", NULL},
+        {"duration=3min", "no prediction", "does not use it"},
+        {"group.max.session.timeout.ms=99000", "no prediction", "no consumers"},
+        {"zookeeper.session.timeout.ms=9000", "no prediction", "only to ZooKeeper"},
+        {"unclean.leader.election.enable=true", "before Kafka 3.9", "before Kafka 3.9"},
+        {"unclean.leader.election.enable=true --set kafka.version=kraft-3.9", NULL, NULL}};
+    import_two_topics("3.6");
+    write_file("steps", "stop 1\n");
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        expect_gap(WHAT_IF, cases[i][0], cases[i][1]);
+        expect_gap(PLAN, cases[i][0], cases[i][2]);
+    }
+    EXPECT_EXIT(1, WHAT_IF " --set num.io.threads=9 --fail-on assumption --json", "\"no_effect\"");
+    EXPECT_EXIT(0, WHAT_IF " --set num.io.threads=9 --fail-on loss");
+}
+
+Test(kafka_runbooks, a_step_must_change_something)
+{
+    static const char *const cases[][2] = {
+        {"set min.insync.replicas=2", "already has"},
+        {"set min.insync.replicas=2 topic b", "already has"},
+        {"set min.insync.replicas=1\nset min.insync.replicas=2", NULL},
+        {"set min.insync.replicas=2 topic a", "already has"},
+        {"set min.insync.replicas=2 topic a\nset min.insync.replicas=1", "step 2"},
+        {"set message.max.bytes=1048588", "already has"},
+        {"set message.max.bytes=9000\nset message.max.bytes=1048588", NULL},
+        {"set message.max.bytes=9000\nset message.max.bytes=9000", "step 2"},
+        {"set num.io.threads=16", "take no time"},
+        {"set unclean.leader.election.enable=true", "before Kafka 3.9"},
+        {"add 4\nstop 4", "no partition has a replica"},
+        {"add 4\nstop 3 4", NULL},
+        {"add 4\ndrain 3\ndestroy 3", NULL},
+        {"destroy 1\nstop 2\nreturn 1 2\nreplace 1", NULL}};
+    import_two_topics("3.6");
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_file("steps", cases[i][0]);
+        expect_gap(PLAN, "", cases[i][1]);
+    }
+}
+
+Test(kafka_runbooks, what_if_names_the_brokers_whose_loss_changes_nothing)
+{
+    import("Topic: a PartitionCount: 1 Configs: \n"
+           "Topic: a Partition: 0 Leader: 1 Replicas: 1,2,3 Isr: 1,2\n",
+           "3.9");
+    expect_gap(WHAT_IF, "", "the loss of broker 3, already down");
+    expect_gap("kafka what-if tests/kafka/leader_cut_loses.json", "", NULL);
+    EXPECT_SAYS("The scenario's topics do not include __consumer_offsets");
+    expect_gap("kafka what-if tests/kafka/leader_cut_loses.json", "nodes[1].count=3",
+               "broker 3, on which no partition has a replica");
+}
+
+Test(kafka_runbooks, consumer_groups_need_the_majority_of_combined_nodes)
+{
+    import_two_topics("3.9");
+    EXPECT_EXIT(0, WHAT_IF " --set min.insync.replicas=1", "losing 3 brokers can stop consumer");
+    EXPECT_EXIT(0, WHAT_IF " --set min.insync.replicas=1 --set imported.voters=1,2,3",
+                "losing 2 brokers can stop consumer groups: the controllers lose their majority");
+    EXPECT_EXIT(0, WHAT_IF " --set min.insync.replicas=1 --set imported.voters=1,8,9",
+                "losing 3 brokers can stop consumer");
+}

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "cli/common/command.h"
+#include "cli/kafka/sets.h"
 #include "cli/kafka/verify/tally.h"
 
 enum { BROKER1 = 1, BROKER2, PRODUCER, CONSUMER };
@@ -235,6 +236,6 @@ Test(kafka_verify, in_the_situation_a_woken_leader_still_acknowledges_its_backlo
     cr_expect(verify_agrees(false, lost, (const uint64_t[]){1506}, 1), "%llu",
               (unsigned long long)lost);
     scenario_release(&placed);
-    cluster_release_sets(&real.situation);
+    sets_release(&real.situation);
     end();
 }

@@ -1,4 +1,3 @@
-#define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/cluster/cluster.h"
 
 #include <ctype.h>
@@ -54,6 +53,16 @@ void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes)
 FILE *cluster_text(char **text, size_t *size)
 {
     return or_exit(open_memstream(text, size));
+}
+
+char *cluster_format(const char *format, ...)
+{
+    char *text;
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    return or_exit(length < 0 ? NULL : text);
 }
 
 void cluster_release(struct cluster *c)

@@ -1,6 +1,7 @@
 /* `fallacy kafka`: what happens to an operator's own cluster if brokers stop.
  *
- *     describe.c   reads the output of Kafka's tools
+ *     describe.c   reads the listings of brokers and topics
+ *     groups.c     the same for consumer groups
  *     cluster.c    the tables below, and how a scenario gives them
  *     predict.c    applies the controller's election code (elect.h) to them, without a run
  *     what_if.c    predicts the loss of each broker, zone and pair */
@@ -113,6 +114,7 @@ void *cluster_alloc(size_t count, size_t element_bytes);
 void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes);
 /* A stream into memory; `*text` is to be freed after fclose(). */
 FILE *cluster_text(char **text, size_t *size);
+char *cluster_format(const char *format, ...) __attribute__((format(printf, 1, 2))); /* Free it. */
 uint32_t cluster_list_of(const char *name); /* A hash below CLUSTER_LISTS. */
 struct cluster_topic *cluster_add_topic(struct cluster *c, const char *name);
 /* Add a healthy partition to the last topic. */
@@ -146,7 +148,9 @@ void cluster_print_names(const struct cluster *c, const char *title, const bool 
 /* Add the names of the marked partitions as an array. */
 void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked);
 
-/* ---- describe.c: to be called in this order ------------------------------------------------ */
+/* ---- describe.c and groups.c: to be called in this order ----------------------------------- */
+
+#define CLUSTER_CUT_OFF "is the output cut off?"
 
 struct cluster_ids {                    /* As listed; -1 stands for a word that is no id. */
     int32_t of[KAFKA_REPLICAS_MAX + 1]; /* Further ones are left out. */
@@ -162,6 +166,8 @@ struct cluster_row { /* Of a listing: a topic, or one of its partitions. */
     struct cluster_ids replicas, isr;
 };
 
+/* Read a number and advance past it; -1 if there is none. */
+long cluster_take_number(const char **at);
 void cluster_add_id(struct cluster_ids *ids, int32_t id);
 /* Read "3,1,2", which may be empty; NULL is empty, too. */
 struct cluster_ids cluster_read_ids(const char *text);
@@ -213,6 +219,8 @@ struct cluster_harm { /* Partitions that are worse than at first; the worst kind
     "    the controllers lose their majority: until it is back, no leader is elected and no ISR "  \
     "changes"
 
+#define CLUSTER_IGNORES_UNCLEAN "before Kafka 3.9, a KRaft controller ignores this setting"
+
 /* A copy with partitions of its own, to be freed; it borrows the other tables. */
 struct cluster cluster_fork(const struct cluster *c);
 /* Those of `brokers` that the action applies to now. */
@@ -226,19 +234,19 @@ bool cluster_has_spare(const struct cluster *c,
 enum cluster_service cluster_service(const struct cluster *c, uint32_t partition);
 struct cluster_harm cluster_harm(const struct cluster *c);
 uint64_t cluster_harm_rank(struct cluster_harm harm); /* Greater is worse; 0: none. */
+kafka_set cluster_unused(const struct cluster *c);    /* Brokers without a replica or a vote. */
+/* So many lost brokers can stop __consumer_offsets; 0: the cluster has that topic, so it is judged.
+ * `cause` is "" or a clause that begins with a colon. */
+int cluster_fatal_for_groups(const struct cluster *c, const char **cause);
+/* Are two clusters equal in all that a prediction reads? */
+bool cluster_predicts_alike(const struct cluster *a, const struct cluster *b);
 
 /* ---- what_if.c ----------------------------------------------------------------------------- */
 
+/* Add a gap for the brokers whose loss changes nothing, because they are down or empty. */
+void cluster_find_idle_losses(const struct cluster *c, struct gaps *gaps);
 /* Print the harm of each loss; `all`: with every harmful pair and every partition by name. The
  * findings are about the losses of one broker or one zone. */
 void cluster_what_if(const struct cluster *c, bool all, struct cluster_findings *findings);
-
-/* ---- ../cluster_command.c ------------------------------------------------------------------ */
-
-struct option_list;
-/* Replaces the values of --set by copies in which each broker setting has its path in the scenario
- * `file`. False after a message. Release them in either case. */
-bool cluster_place_sets(const char *file, struct option_list *sets);
-void cluster_release_sets(struct option_list *sets);
 
 #endif

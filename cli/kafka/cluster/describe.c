@@ -1,6 +1,6 @@
-/* Reads the output of Kafka's tools. A line of `kafka-topics.sh --describe` has fields "Name:
- * value" between tabs; versions differ in the order, in the blank after the colon and in fields
- * that are new. */
+/* Reads the listings of brokers and topics. A line of `kafka-topics.sh --describe` has fields
+ * "Name: value" between tabs; versions differ in the order, in the blank after the colon and in
+ * fields that are new. */
 #include "cli/kafka/cluster/cluster.h"
 
 #include <ctype.h>
@@ -15,7 +15,6 @@
 
 #define BLANKS " \t\r"
 #define VENDOR "confluent."
-#define CUT_OFF "is the output cut off?"
 
 /* Copy a line. No name of Kafka's has quotes, so they become blanks, as do no-break spaces and the
  * semicolons of a spreadsheet. Returns the length of the original. */
@@ -64,8 +63,7 @@ static const char *find(const char *line, const char *name)
     return NULL;
 }
 
-/* Read a number and advance past it; -1 if there is none. */
-static long take_number(const char **at)
+long cluster_take_number(const char **at)
 {
     char *end;
     if (!*at || !isdigit((unsigned char)**at)) {
@@ -79,7 +77,7 @@ static long take_number(const char **at)
 static long number_in(const char *line, const char *name)
 {
     const char *at = find(line, name);
-    return take_number(&at);
+    return cluster_take_number(&at);
 }
 
 void cluster_add_id(struct cluster_ids *ids, int32_t id)
@@ -94,7 +92,7 @@ struct cluster_ids cluster_read_ids(const char *text)
     struct cluster_ids ids = {0};
     if (text && !strchr(BLANKS, *text) && strncmp(text, "N/A", 3) != 0) {
         do {
-            cluster_add_id(&ids, (int32_t)take_number(&text));
+            cluster_add_id(&ids, (int32_t)cluster_take_number(&text));
         } while (*text++ == ',');
     }
     return ids;
@@ -191,7 +189,7 @@ static bool read_rack(struct cluster *c, uint32_t line, char *text, void *contex
         at = text + strspn(text, BLANKS);
     }
     at += strncasecmp(at, "broker", 6) == 0 ? 6 + strspn(at + 6, " -_") : 0;
-    const long id = take_number(&at);
+    const long id = cluster_take_number(&at);
     at = find(text, "rack") ? find(text, "rack") : at + strspn(at, BLANKS ",:=");
     if (id < 0 || sscanf(at, "%255[^)," BLANKS "]", rack) != 1) {
         return cluster_fail(c, line, "expected a broker's id and its rack, such as: 1 eu-west-1a");
@@ -359,7 +357,8 @@ static bool read_header(struct cluster *c, uint32_t line, const char *text,
     const long count = number_in(text, "PartitionCount");
     topic->stated = (uint32_t)count;
     if (count <= 0 || !find(text, "Configs")) {
-        return cluster_fail(c, line, "expected a PartitionCount above 0, and Configs; " CUT_OFF);
+        return cluster_fail(c, line,
+                            "expected a PartitionCount above 0, and Configs; " CLUSTER_CUT_OFF);
     }
     c->old_header |= find(text, "PartitionCount")[-1] == ':';
     return read_configs(c, line, find(text, "Configs"), topic);
@@ -376,7 +375,7 @@ static struct cluster_row row_of(uint32_t line, const char *text)
 {
     const char *leader = find(text, "Leader");
     const bool none = leader && (strncmp(leader, "none", 4) == 0 || strncmp(leader, "-1", 2) == 0);
-    const long id = take_number(&leader);
+    const long id = cluster_take_number(&leader);
     return (struct cluster_row){.line = line,
                                 .number = (int32_t)number_in(text, "Partition"),
                                 .leader = id >= 0 || none ? (int32_t)id : -2,
@@ -394,7 +393,7 @@ static bool take_state(struct cluster *c, const struct cluster_row *row, const c
     if (!place_ids(c, row->isr, &isr) || !place_ids(c, cluster_read_ids(find(text, "Elr")), &elr) ||
         ((isr.set | elr.set) & ~kafka_partition_replicas(p))) {
         return cluster_fail(c, row->line,
-                            "Isr and Elr must list replicas of the partition; " CUT_OFF);
+                            "Isr and Elr must list replicas of the partition; " CLUSTER_CUT_OFF);
     }
     partition->optional =
         (brokers_in(c, text, "Adding Replicas") | brokers_in(c, text, "Observers")) &
@@ -404,7 +403,8 @@ static bool take_state(struct cluster *c, const struct cluster_row *row, const c
     p->leader = cluster_place(c, row->leader);
     p->last_known = p->leader < 0 ? cluster_place(c, number_in(text, "LastKnownElr")) : -1;
     return (p->isr & kafka_bit(p->leader)) || row->leader == -1 ||
-           cluster_fail(c, row->line, "expected a Leader that is in the Isr, or none; " CUT_OFF);
+           cluster_fail(c, row->line,
+                        "expected a Leader that is in the Isr, or none; " CLUSTER_CUT_OFF);
 }
 
 static bool take_partition(struct cluster *c, const struct cluster_row *row, const char *text,
@@ -412,7 +412,7 @@ static bool take_partition(struct cluster *c, const struct cluster_row *row, con
 {
     struct kafka_assignment replicas;
     if (row->number < 0) {
-        return cluster_fail(c, row->line, "the line has no Partition; " CUT_OFF);
+        return cluster_fail(c, row->line, "the line has no Partition; " CLUSTER_CUT_OFF);
     }
     if (!place_ids(c, row->replicas, &replicas) || replicas.count == 0) {
         return cluster_fail(c, row->line, "Replicas: expected 1 to %d different broker ids",
@@ -437,7 +437,7 @@ static bool read_partition(struct cluster *c, uint32_t line, const char *text,
     const struct cluster_row row = row_of(line, text);
     for (size_t i = 0; row.number >= 0 && i < sizeof needed / sizeof *needed; i++) {
         if (!find(text, needed[i])) {
-            return cluster_fail(c, line, "the line has no %s; " CUT_OFF, needed[i]);
+            return cluster_fail(c, line, "the line has no %s; " CLUSTER_CUT_OFF, needed[i]);
         }
     }
     return take_partition(c, &row, text, topic);
@@ -504,12 +504,12 @@ static bool is_whole(struct cluster *c)
             }
         }
         if (t->stated == 0) {
-            return cluster_fail(c, 0, "%s has no line with PartitionCount and Configs; " CUT_OFF,
-                                t->name);
+            return cluster_fail(
+                c, 0, "%s has no line with PartitionCount and Configs; " CLUSTER_CUT_OFF, t->name);
         }
         if (t->stated != t->count) {
-            return cluster_fail(c, 0, "%s has %u partitions, and %u are listed; " CUT_OFF, t->name,
-                                t->stated, t->count);
+            return cluster_fail(c, 0, "%s has %u partitions, and %u are listed; " CLUSTER_CUT_OFF,
+                                t->name, t->stated, t->count);
         }
     }
     return true;
@@ -572,11 +572,11 @@ bool cluster_read_topics(struct cluster *c, const char *text)
     const struct kafka_partition_info *last = &c->partitions[c->partition_count - 1].info;
     if (isdigit((unsigned char)text[strlen(text) - 1]) &&
         last->isr != kafka_partition_replicas(last)) {
-        return cluster_fail(c, 0, "the last line has a short Isr and no newline; " CUT_OFF);
+        return cluster_fail(c, 0, "the last line has a short Isr and no newline; " CLUSTER_CUT_OFF);
     }
     const char *newline = strrchr(text, '\n');
     if (newline && find(newline + 1, "Configs")) {
-        return cluster_fail(c, 0, "the last line has Configs and no newline; " CUT_OFF);
+        return cluster_fail(c, 0, "the last line has Configs and no newline; " CLUSTER_CUT_OFF);
     }
     return end_listing(c);
 }
@@ -600,102 +600,4 @@ bool cluster_read_states(struct cluster *c, const char *text)
         c->partitions[i].initial = cluster_service(c, i);
     }
     return good;
-}
-
-/* ---- Consumer groups ----------------------------------------------------------------------- */
-
-enum column { GROUP, TOPIC, PARTITION, MEMBER, COLUMNS };
-#define WORDS_MAX 64
-
-static void add_member(struct cluster *c, const char *name, uint32_t topic, const char *id)
-{
-    uint32_t *last = &c->topics[topic].last_group, n = *last;
-    while (n && strcmp(c->groups[n - 1].name, name) != 0) {
-        n = c->groups[n - 1].earlier;
-    }
-    struct cluster_group *g =
-        n ? &c->groups[n - 1] : cluster_append(&c->groups, &c->group_count, sizeof *g);
-    if (!n) {
-        *g = (struct cluster_group){.topic = topic, .earlier = *last};
-        (void)snprintf(g->name, sizeof g->name, "%s", name);
-        *last = c->group_count;
-    }
-    cluster_add_member(g, sim_hash_bytes(id, strlen(id)));
-}
-
-static bool is_number(const char *word)
-{
-    return take_number(&word) >= 0;
-}
-
-static bool is_offset(const char *word)
-{
-    return word && !word[strspn(word, "-0123456789")];
-}
-
-/* Undo the split of `count` words after `first`, and close the gap in the list. */
-static void rejoin(char *words[WORDS_MAX], uint32_t first, uint32_t count)
-{
-    for (; count > 0 && words[first + 1]; count--) {
-        char *end = strchr(words[first], '\0');
-        *end = ' ';
-        memmove(end + 1, words[first + 1], strlen(words[first + 1]) + 1);
-        memmove(words + first + 1, words + first + 2, (WORDS_MAX - first - 2) * sizeof *words);
-    }
-}
-
-/* A group's id may have blanks. They shift the partition and its two offsets to the right. */
-static uint32_t blanks_in_group(char *const *partition)
-{
-    for (uint32_t i = 0; partition[i]; i++) {
-        if (is_number(partition[i]) && is_offset(partition[i + 1]) && is_offset(partition[i + 2])) {
-            return i;
-        }
-    }
-    return 0;
-}
-
-/* `context`: the word of a line, from 1, that has each column; 0: none has. */
-static bool read_group_line(struct cluster *c, uint32_t line, char *text, void *context)
-{
-    static const char *const titles[COLUMNS] = {"GROUP", "TOPIC", "PARTITION", "CONSUMER-ID"};
-    const bool is_header = strcasestr(text, "CURRENT-OFFSET") != NULL;
-    char unnamed[] = "group"; /* Old versions do not print the group's name. */
-    char *words[WORDS_MAX] = {unnamed};
-    uint32_t *columns = context;
-    char *rest;
-    for (uint32_t i = 1;
-         i < WORDS_MAX - 1 && (words[i] = strtok_r(i == 1 ? text : NULL, BLANKS ",", &rest)); i++) {
-        for (uint32_t column = 0; is_header && column < COLUMNS; column++) {
-            columns[column] = strcasecmp(words[i], titles[column]) == 0 ? i : columns[column];
-        }
-    }
-    const uint32_t blanks = columns[GROUP] ? blanks_in_group(words + columns[PARTITION]) : 0;
-    rejoin(words, columns[GROUP], blanks);
-    if (!is_number(words[columns[PARTITION]])) {
-        return true; /* A header, a remark, or a member without partitions. */
-    }
-    if (!words[columns[GROUP]] || !words[columns[TOPIC]] || !words[columns[MEMBER]]) {
-        return cluster_fail(c, line, "the line has too few columns; " CUT_OFF);
-    }
-    const struct cluster_topic *topic = cluster_topic(c, words[columns[TOPIC]]);
-    if (!topic) {
-        return cluster_fail(c, line, "the file of --topics has no topic %.250s",
-                            words[columns[TOPIC]]);
-    }
-    if (strcmp(words[columns[MEMBER]], "-") != 0) {
-        rejoin(words, columns[MEMBER], columns[MEMBER] ? blanks : 0); /* It has the group's id. */
-        add_member(c, words[columns[GROUP]], (uint32_t)(topic - c->topics), words[columns[MEMBER]]);
-    }
-    return true;
-}
-
-bool cluster_read_groups(struct cluster *c, const char *text)
-{
-    uint32_t columns[COLUMNS] = {0};
-    return cluster_each_line(c, text, read_group_line, columns) &&
-           (columns[PARTITION] ||
-            cluster_fail(c, 0,
-                         "expected what `kafka-consumer-groups.sh --describe` prints, with its "
-                         "header GROUP TOPIC PARTITION CURRENT-OFFSET ..."));
 }

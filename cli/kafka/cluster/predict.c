@@ -1,7 +1,7 @@
 /* What the controller does when brokers stop and return, by its own election code. */
 #include "cli/kafka/cluster/cluster.h"
 
-#include "nodes/kafka/common/version.h"
+#include "nodes/kafka/common/server.h"
 
 struct cluster cluster_fork(const struct cluster *c)
 {
@@ -63,6 +63,66 @@ uint64_t cluster_harm_rank(struct cluster_harm harm)
 {
     return (uint64_t)harm.lossy << 41 | (uint64_t)harm.no_quorum << 40 |
            (uint64_t)harm.offline << 20 | harm.refusing;
+}
+
+kafka_set cluster_unused(const struct cluster *c)
+{
+    kafka_set used = c->voters;
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        used |= kafka_partition_replicas(&c->partitions[i].info);
+    }
+    return cluster_all(c) & ~used;
+}
+
+/* Brokers that are down may be among those that hold the topic's replicas. */
+int cluster_fatal_for_groups(const struct cluster *c, const char **cause)
+{
+    const struct sim_value *settings = cluster_controller(c)->settings;
+    const int64_t wanted = settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low;
+    const uint32_t count = c->scenario->plan.groups[c->broker_group].node_count;
+    kafka_set lost = c->down & UINT64_MAX >> (64 - count); /* Without those that a runbook adds. */
+    const int64_t spare = (wanted < count ? wanted : count) - kafka_set_size(lost) -
+                          settings[KAFKA_CONTROLLER_MIN_ISR].low;
+    int fatal = 1;
+    for (; fatal <= spare; fatal++) {
+        const kafka_set voters = c->voters & ~lost;
+        lost |= voters & -voters;
+        if (lacks_quorum(c, lost)) {
+            break;
+        }
+    }
+    *cause = fatal <= spare ? ": the controllers lose their majority"
+             : fatal == 1   ? ": it has no replica to spare"
+                            : "";
+    return cluster_topic(c, kafka_own_topics[KAFKA_OFFSETS_TOPIC]) ? 0 : fatal;
+}
+
+static bool partitions_alike(const struct cluster *a, const struct cluster *b, uint32_t partition)
+{
+    const struct kafka_partition_info *p = &a->partitions[partition].info;
+    const struct kafka_partition_info *q = &b->partitions[partition].info;
+    const struct cluster_topic *s = &a->topics[p->topic], *t = &b->topics[q->topic];
+    return strcmp(s->name, t->name) == 0 && s->min_isr == t->min_isr && s->unclean == t->unclean &&
+           p->replica_count == q->replica_count && p->leader == q->leader && p->isr == q->isr &&
+           p->elr == q->elr && memcmp(p->replicas, q->replicas, sizeof p->replicas) == 0;
+}
+
+bool cluster_predicts_alike(const struct cluster *a, const struct cluster *b)
+{
+    const char *cause;
+    bool alike = a->partition_count == b->partition_count && a->group_count == b->group_count &&
+                 a->voters == b->voters && a->voter_count == b->voter_count && a->elr == b->elr &&
+                 a->version == b->version &&
+                 memcmp(a->brokers, b->brokers, sizeof a->brokers) == 0 &&
+                 cluster_fatal_for_groups(a, &cause) == cluster_fatal_for_groups(b, &cause);
+    for (uint32_t i = 0; alike && i < a->partition_count; i++) {
+        alike = partitions_alike(a, b, i);
+    }
+    for (uint32_t i = 0; alike && i < a->group_count; i++) {
+        alike = a->groups[i].topic == b->groups[i].topic &&
+                strcmp(a->groups[i].name, b->groups[i].name) == 0;
+    }
+    return alike;
 }
 
 /* ---- Actions ------------------------------------------------------------------------------- */

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "sim/base/text.h"
+
 #define PAIRS_SHOWN 10
 
 struct loss {
@@ -161,6 +163,22 @@ static void note_findings(struct cluster_findings *findings, struct losses losse
         const struct cluster_harm harm = losses.list[i].harm;
         findings->loss |= harm.lossy > 0;
         findings->outage |= harm.offline > 0 || harm.refusing > 0 || harm.no_quorum;
+    }
+}
+
+void cluster_find_idle_losses(const struct cluster *c, struct gaps *gaps)
+{
+    const kafka_set idle[] = {c->down, cluster_unused(c)};
+    for (size_t i = 0; i < 2; i++) {
+        char ids[300] = "";
+        for (kafka_set left = idle[i]; left; left &= left - 1) {
+            SIM_APPEND(ids, " %d", c->brokers[__builtin_ctzll(left)].id);
+        }
+        if (idle[i]) {
+            gaps_add(gaps, GAP_NO_EFFECT, "the loss of broker%s%s, %s",
+                     SIM_PLURAL(kafka_set_size(idle[i])), ids,
+                     i == 0 ? "already down" : "on which no partition has a replica");
+        }
     }
 }
 

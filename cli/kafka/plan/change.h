@@ -31,9 +31,10 @@ struct change {
     bool hands_over;
     bool restarts_controllers;
     bool rolls_twice;
-    const char *no_effect;  /* Why the change, or a part of it, is not tested; or NULL. */
-    char notes[1000];       /* Lines for the report. */
-    char assumptions[1000]; /* Lines: what the rehearsal takes for harmless. */
+    const char *no_effect;            /* Why the change, or a part of it, is not tested; or NULL. */
+    const struct sim_setting *pinned; /* One that it sets to its present value; or NULL. */
+    char notes[1000];                 /* Lines for the report. */
+    char assumptions[1000];           /* Lines: what the rehearsal takes for harmless. */
 };
 
 struct change_reader {

@@ -1,5 +1,5 @@
 /* The steps that change settings, and upgrade. */
-#include "cli/kafka/plan/change.h"
+#include "cli/kafka/plan/stage.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -9,6 +9,7 @@
 #include "nodes/kafka/config/keys.h"
 #include "scenarios/src/values/suggest.h"
 #include "sim/base/text.h"
+#include "sim/plan/configuration.h"
 
 #define NOTE(change, ...) sim_append((change)->notes, sizeof(change)->notes, __VA_ARGS__)
 #define ASSUME(change, ...)                                                                        \
@@ -44,6 +45,8 @@ static const char *const dynamic_keys[] = {
 /* kafka-features.sh changes these, and an upgrade of the servers does not. */
 static const char *const features[] = {"eligible.leader.replicas.version", "transaction.version",
                                        NULL};
+
+static const char same[] = "the setting already has that value";
 
 static void roll_all(const struct change_reader *r, struct runbook_step *step)
 {
@@ -111,33 +114,83 @@ static bool check_key(struct change_reader *r, const char *key, bool of_topic)
                         of_topic ? "topics" : "brokers", suggest_text(&suggestion, "").text);
 }
 
+/* A step that set a value to what it was has an effect after all, if it now keeps that value from
+ * following its default. */
+static void credit_pins(const struct change_reader *r, uint32_t index)
+{
+    for (uint32_t i = 0; i < r->runbook->count; i++) {
+        struct change *change = r->runbook->steps[i].change;
+        if (change && change->pinned == &kafka_server_settings[index] &&
+            change->no_effect == same) {
+            change->no_effect = NULL;
+        }
+    }
+}
+
 /* Set min.insync.replicas or unclean.leader.election.enable of one topic, or with NULL of all that
  * inherit it. */
 static void set_durability(const struct change_reader *r, const struct cluster_topic *only,
                            uint32_t config, int64_t value, struct change *change)
 {
     struct cluster_topic *topics = own_topics(r, change);
+    const uint32_t index =
+        config == KAFKA_CONFIG_MIN_ISR ? KAFKA_CONTROLLER_MIN_ISR : KAFKA_CONTROLLER_UNCLEAN;
     uint32_t kept = 0;
+    bool changes = false;
     for (uint32_t i = 0; i < r->state.topic_count; i++) {
         struct cluster_topic *t = &topics[i];
         if (only ? only != &r->state.topics[i] : t->own >> config & 1) {
             kept += !only;
             continue;
         }
+        changes |= value != (config == KAFKA_CONFIG_MIN_ISR ? t->min_isr : t->unclean);
         t->own |= (uint32_t)(only != NULL) << config;
         t->min_isr = config == KAFKA_CONFIG_MIN_ISR ? (uint32_t)value : t->min_isr;
         t->unclean = config == KAFKA_CONFIG_UNCLEAN ? value : t->unclean;
     }
-    if (kept == r->state.topic_count) {
-        change->no_effect = "every topic keeps its own value";
+    if (!only) {
+        credit_pins(r, index);
+    } else if (!changes && !(only->own >> config & 1)) {
+        change->pinned = &kafka_server_settings[index];
+    }
+    if (!changes && !change->no_effect) {
+        change->no_effect = kept == r->state.topic_count ? "every topic keeps its own value" : same;
     }
     if (kept > 0) {
         NOTE(change, "%u of %u topics keep their own value; `set ... topic NAME` changes that\n",
              kept, r->state.topic_count);
     }
     if (config == KAFKA_CONFIG_UNCLEAN && value && !cluster_obeys_unclean(&r->state)) {
-        NOTE(change, "before Kafka 3.9, a KRaft controller ignores this setting\n");
+        change->no_effect = CLUSTER_IGNORES_UNCLEAN;
+        NOTE(change, CLUSTER_IGNORES_UNCLEAN "\n");
     }
+}
+
+/* The value that the steps so far have given a setting; NULL if none has. */
+static const cJSON *last_set(const struct runbook *runbook, const char *key)
+{
+    const cJSON *last = NULL;
+    for (uint32_t i = 0; i < runbook->count; i++) {
+        const struct change *change = runbook->steps[i].change;
+        const cJSON *value = change ? cJSON_GetObjectItem(change->settings, key) : NULL;
+        last = value ? value : last;
+    }
+    return last;
+}
+
+/* Why a new value of a server setting changes nothing in the rehearsal; NULL if it may. */
+static const char *idle_because(const struct change_reader *r, uint32_t index, int64_t value)
+{
+    const struct cluster *c = r->cluster;
+    const char *key = kafka_server_settings[index].name;
+    const cJSON *last = last_set(r->runbook, key);
+    const struct sim_plan_node *node = kafka_reads_setting(true, index)
+                                           ? cluster_controller(c)
+                                           : sim_group_node(&c->scenario->plan, c->broker_group);
+    const int64_t old = !last                ? node->settings[index].low
+                        : cJSON_IsBool(last) ? cJSON_IsTrue(last)
+                                             : (int64_t)last->valuedouble;
+    return value == old ? same : stage_leaves_out(c, key);
 }
 
 /* Only a value that the model uses is shown, because any other may be a password. */
@@ -177,6 +230,9 @@ static bool set_pair(struct change_reader *r, const struct cluster_topic *topic,
                                                          : KAFKA_CONFIG_UNCLEAN,
                        value, change);
     } else if (row) {
+        const char *reason = idle_because(r, (uint32_t)index, value);
+        change->no_effect = change->no_effect ? change->no_effect : reason;
+        change->pinned = reason == same ? row : change->pinned;
         cJSON_DeleteItemFromObject(change->settings, key);
         cJSON_AddItemToObject(change->settings, key,
                               row->type == SIM_SETTING_BOOL ? cJSON_CreateBool(value != 0)
@@ -224,16 +280,6 @@ bool change_read_set(struct change_reader *r, char *words, struct runbook_step *
 
 /* ---- upgrade ------------------------------------------------------------------------------- */
 
-static bool was_set(const struct runbook *runbook, const char *key)
-{
-    bool found = false;
-    for (uint32_t i = 0; i < runbook->count; i++) {
-        const struct change *change = runbook->steps[i].change;
-        found |= change && cJSON_HasObjectItem(change->settings, key);
-    }
-    return found;
-}
-
 /* A setting that has the old default is taken for unset, and gets the new one. */
 static void change_defaults(const struct change_reader *r, struct change *change)
 {
@@ -242,8 +288,11 @@ static void change_defaults(const struct change_reader *r, struct change *change
         const struct sim_setting *row = &kafka_server_settings[i];
         const int64_t old = kafka_default(r->state.version, row);
         const int64_t now = kafka_default(change->version, row);
-        if (old == now || values[i].low != old || properties_lists(features, row->name) ||
-            was_set(r->runbook, row->name)) {
+        if (old == now || values[i].low != old || properties_lists(features, row->name)) {
+            continue;
+        }
+        if (last_set(r->runbook, row->name)) {
+            credit_pins(r, i);
             continue;
         }
         NOTE(change, "the default of %s changes from %lld to %lld\n", row->name, (long long)old,

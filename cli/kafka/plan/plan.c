@@ -152,6 +152,24 @@ static bool moves(const struct runbook_step *step)
     return step->change && step->change->move_count > 0;
 }
 
+/* Why the action of a step, or a part of it, tests nothing; NULL if it does. Brokers that earlier
+ * steps have drained count as used, because stopping them tests the drain. */
+static const char *untested_because(const struct cluster *first, const struct cluster *before,
+                                    const struct runbook_step *step)
+{
+    const kafka_set concerned = cluster_concerned(before, step->action, step->brokers);
+    if (!concerned) {
+        return idle_because(before, step, concerned);
+    }
+    if (step->action == CLUSTER_ROLL && concerned != step->brokers) {
+        return "it skips brokers that are down";
+    }
+    const kafka_set used = ~(cluster_unused(first) & cluster_unused(before));
+    return step->action < CLUSTER_RETURN && !(concerned & used)
+               ? "no partition has a replica on these brokers"
+               : NULL;
+}
+
 void runbook_find_gaps(const struct runbook *runbook, const struct cluster *c,
                        const struct runbook_load *load, struct gaps *gaps)
 {
@@ -160,17 +178,13 @@ void runbook_find_gaps(const struct runbook *runbook, const struct cluster *c,
          step++) {
         struct cluster before = cluster_fork(&state);
         struct change_cost cost = {.finishes = true};
-        const kafka_set concerned = cluster_concerned(&state, step->action, step->brokers);
         (void)runbook_apply(&state, step);
         if (moves(step)) {
             change_cost_init(&cost, step->change, &before, &state, load);
         }
-        const char *reason =
-            step->change && step->change->no_effect ? step->change->no_effect
-            : !cost.finishes                        ? "its move does not finish"
-            : step->action == CLUSTER_ROLL && concerned && concerned != step->brokers
-                ? "it skips brokers that are down"
-                : idle_because(&before, step, concerned);
+        const char *reason = step->change && step->change->no_effect ? step->change->no_effect
+                             : !cost.finishes                        ? "its move does not finish"
+                                              : untested_because(c, &before, step);
         if (reason) {
             gaps_add(gaps, GAP_NO_EFFECT, "step %d, `%s`, because %s",
                      (int)(step - runbook->steps) + 1, step->text, reason);

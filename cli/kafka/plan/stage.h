@@ -27,5 +27,7 @@ struct stage {
 bool stage_init(struct stage *stage, const struct runbook *runbook, struct cluster *c,
                 uint64_t rate);
 void stage_release(struct stage *stage);
+/* Why no rehearsal depends on a setting that the model has; NULL if it may. */
+const char *stage_leaves_out(const struct cluster *c, const char *key);
 
 #endif

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "cli/common/options.h"
+#include "cli/kafka/sets.h"
 #include "cli/kafka/verify/verify.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/interrupt.h"
@@ -32,7 +32,7 @@ static void begin_runs(struct verify_runs *runs, const struct sim_plan *plan, ui
 static void release_runs(struct verify_runs *runs)
 {
     for (size_t i = 0; i < runs->count; i++) {
-        cluster_release_sets(&runs->runs[i].situation);
+        sets_release(&runs->runs[i].situation);
         free(runs->runs[i].figures);
     }
     free(runs->runs);
@@ -122,7 +122,7 @@ int command_kafka_verify(int argc, char **argv)
     }
     struct scenario scenario = {0};
     int code = EXIT_INPUT;
-    if (cluster_place_sets(request.file, &request.sets) &&
+    if (sets_place(request.file, &request.sets) &&
         options_seeds(request.seeds, &request.first, &request.last) &&
         (request.last - request.first < SEEDS_MAX ||
          errors_add("--seeds: at most %d, because each takes a minute or more", SEEDS_MAX)) &&
@@ -130,6 +130,6 @@ int command_kafka_verify(int argc, char **argv)
         code = play(&request, &scenario);
     }
     scenario_release(&scenario);
-    cluster_release_sets(&request.sets);
+    sets_release(&request.sets);
     return code;
 }
