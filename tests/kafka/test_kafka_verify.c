@@ -178,21 +178,28 @@ Test(kafka_verify, a_loss_that_only_kafka_has_is_no_agreement, .init = begin, .f
 
 Test(kafka_verify, equal_rows_are_no_agreement_without_evidence, .init = begin, .fini = end)
 {
-    const struct verify_runs both = {&model, 1, 1};
-    struct gaps died = {0};
+    struct verify_run runs[] = {model, model};
+    const struct verify_runs both = {&model, 1, 1}, one = {runs, 1, 1}, two = {runs, 2, 1};
     verify_tally_finish(tally);
     cr_redirect_stdout();
     cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_MET);
-    gaps_add(&died, GAP_WORKER_DIED, "broker1");
-    v.gaps = &died;
-    cr_expect_eq(verify_report(&v, &scenario, &both, &both, true), EXIT_UNMET);
-    v.gaps = NULL;
-    const uint64_t at_ns = scenario.plan.faults[0].at_ns;
-    scenario.plan.faults[0].at_ns = scenario.plan.duration_ns;
-    cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_UNMET);
-    scenario.plan.faults[0].at_ns = at_ns;
+    gaps_add(&runs[0].gaps, GAP_NO_EFFECT, "the fault never took effect, because it was late");
+    cr_expect_eq(verify_report(&v, &scenario, &both, &one, false), EXIT_UNMET);
+    cr_expect_eq(verify_report(&v, &scenario, &one, &both, true), EXIT_UNMET);
+    cr_expect_eq(verify_report(&v, &scenario, &two, &two, false), EXIT_MET, "it struck in one run");
+    gaps_add(&runs[1].gaps, GAP_WORKER_DIED, "broker1 ended by itself");
+    cr_expect_eq(verify_report(&v, &scenario, &both, &two, true), EXIT_UNMET);
     model.figures[PRODUCERS][VERIFY_ACKED] = 0;
     cr_expect_eq(verify_report(&v, &scenario, &both, &both, false), EXIT_UNMET);
+}
+
+Test(kafka_verify, the_model_notes_its_faults_without_effect, .init = begin, .fini = end)
+{
+    verify_tally_finish(tally);
+    cr_expect_eq(model.gaps.count, 0);
+    scenario.plan.faults[0].at_ns = 2 * scenario.plan.duration_ns;
+    cr_assert(verify_run_model(&v, v.plan, 1, &model));
+    cr_expect(model.gaps.count == 1 && strstr(model.gaps.items[0].text, "the run ended first"));
 }
 
 Test(kafka_verify, the_situation_has_the_last_phases_before_the_first_fault, .init = begin,

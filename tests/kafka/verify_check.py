@@ -71,10 +71,29 @@ def test_a_broker_setting_needs_no_path():
     refused([SCENARIO, "--trust", "--set", "producer_byte_rate=1000"], "cannot play", "producer_byte_rate")
 
 
-def long_kafka_confirms_a_loss():
-    done = verify(SCENARIO, "--trust", "--json")
+def on_kafka(*words):
+    done = verify(SCENARIO, "--trust", "--json", *words)
     if any(part in done.stderr for part in ("not in the cache", "not installed", "cannot run here")):
         raise tap.Skip(done.stderr.strip().splitlines()[0])
+    return done
+
+
+def long_both_sides_name_the_faults_without_effect():
+    def elect(at, broker):
+        return {"at": at, "command": {"of": broker, "name": "elect_preferred"}}
+
+    faults = [elect("7s", "broker1"), {"at": "8s", "kill": "broker2"}, {"at": "9s", "pause": "broker2"},
+              elect("10s", "broker2")]
+    done = on_kafka("--set", f"faults={json.dumps(faults)}", "--set", "duration=12s")
+    result = json.loads(done.stdout)
+    assert done.returncode == 1 and not result["agrees"], done.stdout + done.stderr
+    found = [(gap["text"].split(",")[0], gap["text"].split(" at ")[1].split(".")[0].split()[0])
+             for gap in result["gaps"] if gap["kind"] == "no_effect"]
+    assert found == [(side, at) for side in ("on Kafka", "in the model") for at in ("9", "10")], result["gaps"]
+
+
+def long_kafka_confirms_a_loss():
+    done = on_kafka()
     assert done.returncode == 0, done.stdout + done.stderr
     result = json.loads(done.stdout)
     kafka = {figure["name"]: figure["kafka"]["median"] for figure in result["figures"]}

@@ -174,6 +174,8 @@ static void take_ack(struct verify_tally *t, const struct event *e)
         raise_figure(t, e->group, VERIFY_ACK_GAP,
                      figures[VERIFY_ACKED] > 0 ? e->now_ns - g->waiting_ns : 0);
         figures[VERIFY_ACKED]++;
+    } else {
+        raise_figure(t, e->group, VERIFY_SENT_LOST, 0);
     }
     g->waiting_ns = g->open > 0 ? e->now_ns : SIM_NEVER;
 }
@@ -410,10 +412,9 @@ struct verify_tally *verify_tally_new(const struct verify *v, struct verify_run 
         t->groups[g].waiting_ns = SIM_NEVER;
         t->groups[g].shares = cluster_alloc(v->partition_count, sizeof(struct share));
         for (enum verify_figure i = 0; i < VERIFY_FIGURES; i++) {
-            const bool applies = i == VERIFY_SENT_LOST ? kafka_value(node, "acks") == 0
-                                 : i == VERIFY_COMMITTED || i == VERIFY_ABORTED
+            const bool applies = i == VERIFY_COMMITTED || i == VERIFY_ABORTED
                                      ? kafka_value(node, "transactional.id") >= 0
-                                     : !verify_figures[i].is_time;
+                                     : !verify_figures[i].is_time && i != VERIFY_SENT_LOST;
             if (applies && verify_figures[i].role == verify_role(node)) {
                 run->figures[g][i] = 0;
             }

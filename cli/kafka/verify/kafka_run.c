@@ -14,9 +14,11 @@
 
 struct listener {
     const struct verify *v;
+    struct verify_run *run;
     struct verify_tally *tally;
     FILE *log;
     char (*complaints)[COMPLAINT_BYTES]; /* By node: its last line that names an exception. */
+    bool *followed;                      /* By fault: an operator has carried out its order. */
     bool created;                        /* The topics are. */
     bool failed;
     uint32_t reporting; /* Brokers that have started after the end, */
@@ -31,13 +33,39 @@ static void take_exit(struct listener *l, uint64_t time_ns, uint32_t node)
     progress_end();
     if (l->created && time_ns < l->v->plan->duration_ns && verify_role(own) <= VERIFY_BROKER) {
         errors_note("in Kafka, %s ends by itself at %s: %s", own->name, at, l->complaints[node]);
-        gaps_add(l->v->gaps, GAP_WORKER_DIED,
-                 "the rest of seed %" PRIu64 " with %s, because in Kafka it ends by itself",
-                 l->v->seed, own->name);
+        gaps_add(&l->run->gaps, GAP_WORKER_DIED, "%s ended by itself in seed %" PRIu64, own->name,
+                 l->v->seed);
         verify_tally_down(l->tally, time_ns, node);
     } else if (!l->failed) {
         errors_add("in Kafka, %s ends at %s: %s", own->name, at, l->complaints[node]);
         l->failed = true;
+    }
+}
+
+/* `line` is an order's time in ns, and its words. */
+static void take_followed(struct listener *l, const char *line)
+{
+    const struct sim_plan *plan = l->v->plan;
+    char *words, order[96];
+    const uint64_t at_ns = strtoull(line, &words, 10);
+    for (uint32_t i = 0; *words && i < plan->fault_count; i++) {
+        verify_order(plan, &plan->faults[i], order, sizeof order);
+        l->followed[i] |= plan->faults[i].at_ns == at_ns && strcmp(order, words + 1) == 0;
+    }
+}
+
+/* A producer changes its throughput by itself, which the model's run judges. */
+static void note_unfollowed(struct listener *l)
+{
+    const struct sim_plan *plan = l->v->plan;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        char at[32], order[96];
+        verify_order(plan, &plan->faults[i], order, sizeof order);
+        if (order[0] && strncmp(order, "throughput", 10) != 0 && !l->followed[i]) {
+            gaps_add(&l->run->gaps, GAP_NO_EFFECT,
+                     "the order \"%s\" at %s never took effect, because no server carried it out",
+                     order, sim_measure_text(plan->faults[i].at_ns, SIM_UNIT_NS, at));
+        }
     }
 }
 
@@ -58,6 +86,8 @@ static void take_line(void *context, uint64_t sequence, uint64_t time_ns, uint32
         l->created = true;
     } else if (strcmp(line, "@ reported") == 0) {
         l->reported += l->v->plan->nodes[node].group == l->v->brokers;
+    } else if (strncmp(line, "@ followed ", 11) == 0) {
+        take_followed(l, line + 11);
     } else if (strncmp(line, "@ exited ", 9) == 0) {
         take_exit(l, time_ns, node);
     } else if (!verify_tally_event(l->tally, time_ns, node, line + 2) && !l->failed) {
@@ -97,8 +127,12 @@ static void show_progress(const struct verify *v, uint64_t now_ns)
 static bool play(const struct verify *v, const struct sim_plan *real, FILE *log,
                  struct verify_run *run)
 {
-    struct listener l = {v, verify_tally_new(v, run), log,
+    struct listener l = {v,
+                         run,
+                         verify_tally_new(v, run),
+                         log,
                          cluster_alloc(real->node_count, sizeof *l.complaints),
+                         cluster_alloc(v->plan->fault_count, sizeof *l.followed),
                          .created = v->topic_count == 0};
     const struct sim_sink sink = {.context = &l,
                                   .kinds = 1U << SIM_REC_BOOT | 1U << SIM_REC_CRASH |
@@ -116,6 +150,12 @@ static bool play(const struct verify *v, const struct sim_plan *real, FILE *log,
     for (uint64_t until_ns = STEP_NS; end == RUNNER_UNTIL && !complete && !l.failed;
          until_ns += STEP_NS) {
         end = runner_go(&runner, world, until_ns);
+        if (until_ns >= v->plan->duration_ns && until_ns - STEP_NS < v->plan->duration_ns) {
+            struct sim_plan played = *real;
+            played.fault_count -= VERIFY_ENDINGS;
+            verify_note_misses(run, &played, world);
+            note_unfollowed(&l);
+        }
         complete = until_ns > v->plan->duration_ns + 1 && l.reported == l.reporting;
         show_progress(v, until_ns);
     }
@@ -130,6 +170,7 @@ static bool play(const struct verify *v, const struct sim_plan *real, FILE *log,
     runner_release(&runner);
     verify_tally_finish(l.tally);
     free(l.complaints);
+    free(l.followed);
     return complete && !l.failed;
 }
 

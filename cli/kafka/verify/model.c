@@ -7,6 +7,7 @@
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/controller/controller.h"
 #include "reports/base/errors.h"
+#include "scenarios/src/run/evidence.h"
 #include "scenarios/src/run/interrupt.h"
 
 #define LOOK_NS (100 * SIM_MS) /* For new topics, before a fault can move their replicas. */
@@ -38,6 +39,21 @@ void verify_note_error(struct verify_run *run, const char *name)
     if (run->error_count < VERIFY_ERRORS_MAX) {
         memcpy(run->errors[run->error_count++], word, sizeof word);
     }
+}
+
+void verify_note_misses(struct verify_run *run, const struct sim_plan *plan,
+                        const struct sim_world *world)
+{
+    uint8_t *evidence = cluster_alloc(evidence_bytes(plan), 1);
+    struct gaps all = {0};
+    evidence_of_run(plan, world, evidence);
+    (void)evidence_gaps(&(struct scenario){.plan = *plan}, evidence, false, &all);
+    for (uint32_t i = 0; i < all.count; i++) {
+        if (all.items[i].kind == GAP_NO_EFFECT) { /* The figures show what the clients achieved. */
+            gaps_add(&run->gaps, GAP_NO_EFFECT, "%s", all.items[i].text);
+        }
+    }
+    free(evidence);
 }
 
 const struct kafka_topic *verify_topic(const struct verify *v, const char *name)
@@ -142,6 +158,10 @@ bool verify_run_model(struct verify *v, const struct sim_plan *plan, uint64_t se
     }
     if (end == RUNNER_DONE && run) {
         take_figures(listener.world, run);
+        if (sim_world_ended_early(listener.world)) {
+            gaps_add(&run->gaps, GAP_WORKER_DIED, "a run ended early; `fallacy sweep` shows why");
+        }
+        verify_note_misses(run, plan, listener.world);
     } else if (end != RUNNER_DONE && !interrupted()) {
         errors_add("the model cannot play the scenario: %s", runner.problem);
     }

@@ -208,31 +208,59 @@ static bool ever_has(const struct verify_runs *runs, uint32_t group, uint32_t fi
     return found;
 }
 
+/* Has every run a gap that differs from this one at most in its cause? */
+static bool all_have(const struct verify_runs *runs, const char *text)
+{
+    const char *cause = strstr(text, ", because");
+    bool found = true;
+    for (const struct verify_run *run = runs->runs; found && run < runs->runs + runs->count;
+         run++) {
+        found = false;
+        for (uint32_t i = 0; i < run->gaps.count; i++) {
+            found |= strncmp(run->gaps.items[i].text, text, cause ? cause - text : 0) == 0;
+        }
+    }
+    return found;
+}
+
+/* As in a sweep, a fault counts if it took effect in some run. */
+static void find_side_gaps(struct comparison *c, const struct verify_runs *runs, const char *side)
+{
+    const struct sim_plan *plan = c->v->plan;
+    for (const struct verify_run *run = runs->runs; run < runs->runs + runs->count; run++) {
+        for (const struct gap *g = run->gaps.items; g < run->gaps.items + run->gaps.count; g++) {
+            if (g->kind != GAP_NO_EFFECT || (run == runs->runs && all_have(runs, g->text))) {
+                gaps_add(&c->gaps, g->kind, "%s, %s", side, g->text);
+            }
+        }
+    }
+    for (uint32_t g = 0; g < plan->group_count; g++) {
+        const enum verify_role role = verify_role(sim_group_node(plan, g));
+        const bool works =
+            kafka_value(sim_group_node(plan, g), "acks") == 0
+                ? ever_has(runs, g, VERIFY_SENT_LOST, 0)
+                : ever_has(runs, g, role == VERIFY_PRODUCER ? VERIFY_ACKED : VERIFY_PROCESSED, 1);
+        if (role >= VERIFY_PRODUCER && !works) {
+            gaps_add(&c->gaps, GAP_NOTHING_TESTED, "%s, the clients \"%s\" %s no record", side,
+                     plan->groups[g].name, role == VERIFY_PRODUCER ? "wrote" : "read");
+        }
+    }
+}
+
 /* Two sides on which nothing happened agree in every row. */
 static void find_gaps(struct comparison *c)
 {
     const struct sim_plan *plan = c->v->plan;
     bool has_producers = false;
+    find_side_gaps(c, c->real, "on Kafka");
+    find_side_gaps(c, c->model, "in the model");
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        const enum verify_role role = verify_role(sim_group_node(plan, g));
-        const uint32_t work = role == VERIFY_PRODUCER ? VERIFY_ACKED : VERIFY_PROCESSED;
-        const bool expects_none = kafka_value(sim_group_node(plan, g), "acks") == 0;
-        has_producers |= role == VERIFY_PRODUCER;
-        if (role >= VERIFY_PRODUCER && !expects_none && !ever_has(c->real, g, work, 1)) {
-            gaps_add(&c->gaps, GAP_NOTHING_TESTED,
-                     "the clients \"%s\", because on Kafka they %s no record", plan->groups[g].name,
-                     role == VERIFY_PRODUCER ? "wrote" : "read");
-        }
+        has_producers |= verify_role(sim_group_node(plan, g)) == VERIFY_PRODUCER;
         for (uint32_t i = VERIFY_ACK_GAP; i < VERIFY_FIGURES; i++) {
             if (ever_has(c->model, g, i, 1) && !ever_has(c->real, g, i, 0)) {
                 gaps_add(&c->gaps, GAP_NOTHING_TESTED, "%s.%s, because only the model measured it",
                          plan->groups[g].name, verify_figures[i].name);
             }
-        }
-    }
-    for (uint32_t i = 0; i < plan->fault_count; i++) {
-        if (plan->faults[i].at_ns >= plan->duration_ns) {
-            gaps_add(&c->gaps, GAP_NO_EFFECT, "faults[%u], because the run ends before it", i);
         }
     }
     if (!has_producers) {
@@ -292,7 +320,7 @@ int verify_report(const struct verify *v, const struct scenario *scenario,
                   const struct verify_runs *model, const struct verify_runs *real, bool json)
 {
     cJSON *object = json ? cJSON_CreateObject() : NULL;
-    struct comparison c = {v, model, real, .gaps = v->gaps ? *v->gaps : (struct gaps){0}};
+    struct comparison c = {v, model, real, .gaps = v->gaps};
     find_gaps(&c);
     if (json) {
         gaps_json(&c.gaps, object);

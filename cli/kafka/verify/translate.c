@@ -73,7 +73,7 @@ static void translate_faults(const struct verify *v, struct sim_plan *real)
 {
     const struct sim_plan *plan = v->plan;
     free(real->faults);
-    real->faults = cluster_alloc(plan->fault_count + 2, sizeof *real->faults);
+    real->faults = cluster_alloc(plan->fault_count + VERIFY_ENDINGS, sizeof *real->faults);
     real->fault_count = 0;
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         struct sim_fault fault = plan->faults[i];

@@ -53,6 +53,7 @@ struct verify_run {
     uint64_t (*figures)[VERIFY_FIGURES]; /* By group; SIM_UNMEASURED if it has none. */
     char errors[VERIFY_ERRORS_MAX][VERIFY_ERROR_BYTES]; /* That producers got. */
     uint32_t error_count;
+    struct gaps gaps; /* Its faults without effect, and its nodes that ended by themselves. */
     /* Of Kafka's runs. */
     uint32_t phases_ms[VERIFY_NODES_MAX][KAFKA_TASKS]; /* The last before the first fault. */
     struct option_list situation;                      /* It owns the texts. */
@@ -74,7 +75,7 @@ struct verify {
     uint32_t topic_count;
     struct kafka_partition_info *partitions;
     uint32_t partition_count;
-    struct gaps *gaps; /* Of all runs of Kafka; may be NULL before the first. */
+    struct gaps gaps; /* Of the command line. */
     /* From releases.c. */
     char version[64];
     char librdkafka[64];       /* Its version; "" if no client is one. */
@@ -96,6 +97,9 @@ void verify_order(const struct sim_plan *plan, const struct sim_fault *fault, ch
 /* model.c. Without a `run`, the model only finds the topics. False after an error. */
 void verify_run_init(struct verify_run *run, const struct sim_plan *plan);
 void verify_note_error(struct verify_run *run, const char *name); /* Its first word counts. */
+/* Note the faults of `plan`, which the world's may extend, that have had no effect. */
+void verify_note_misses(struct verify_run *run, const struct sim_plan *plan,
+                        const struct sim_world *world);
 bool verify_run_model(struct verify *v, const struct sim_plan *plan, uint64_t seed,
                       struct verify_run *run);
 const struct kafka_topic *verify_topic(const struct verify *v, const char *name); /* Or NULL. */
@@ -109,6 +113,7 @@ char *verify_properties(const struct verify *v, uint32_t node);
 
 /* translate.c: the plan with real nodes, to be released. After the scenario's end, its brokers
  * start once more to report their logs. */
+#define VERIFY_ENDINGS 2 /* The faults that do so; they are the last. */
 bool verify_translate(const struct verify *v, struct sim_plan *real);
 
 /* situation.c */

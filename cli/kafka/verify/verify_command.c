@@ -82,7 +82,8 @@ static bool play_both(const struct request *request, struct verify *v, struct ve
 
 static int play(const struct request *request, const struct scenario *scenario)
 {
-    struct verify v = {.plan = &scenario->plan, .gaps = &(struct gaps){0}};
+    struct verify v = {.plan = &scenario->plan};
+    sets_find_ignored(scenario, &request->sets, &v.gaps);
     struct verify_runs model, real;
     const size_t count = (size_t)(request->last - request->first) + 1;
     assert(count > 0);

@@ -42,6 +42,7 @@ record Operator(Node node, long bootNs) implements Runnable {
                     .all().get();
                 default -> throw new IllegalArgumentException(order[1]);
             }
+            Node.tell("followed", String.join(" ", order));
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof RetriableException || e.getCause() instanceof TopicExistsException)) {
                 throw e;
