@@ -1,5 +1,4 @@
 /* The command line of `fallacy kafka`. */
-#define _POSIX_C_SOURCE 200809L
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -25,10 +24,9 @@
 /* The text of a file, to be freed; NULL after a message. */
 static char *read_text(const char *file)
 {
-    char *bytes = NULL;
-    size_t size = 0;
+    struct cluster_text all;
     FILE *stream = strcmp(file, "-") == 0 ? stdin : fopen(catalogue_file(file), "r");
-    FILE *copy = cluster_text(&bytes, &size);
+    FILE *copy = cluster_text_begin(&all);
     char block[4096];
     size_t total = 0;
     for (size_t got;
@@ -39,9 +37,9 @@ static char *read_text(const char *file)
                       : total == 0              ? "the file is empty"
                       : total > TEXT_MAX        ? "larger than 256 MiB"
                                                 : NULL;
-    (void)fclose(copy);
-    char *text = why ? NULL : decode_text(bytes, &size, DECODE_GUESS);
-    if (!text || strlen(text) != size) {
+    char *bytes = cluster_text_end(&all);
+    char *text = why ? NULL : decode_text(bytes, &all.size_bytes, DECODE_GUESS);
+    if (!text || strlen(text) != all.size_bytes) {
         errors_in(file, 0, "%s", why ? why : text ? "not a text file" : "out of memory");
         free(text);
         text = NULL;
@@ -165,10 +163,8 @@ static void print_summary(const struct cluster *c, const struct cluster_findings
                counts[CLUSTER_REFUSES]);
     }
     if (c->voters) {
-        printf(".\n%u of %u controllers run on brokers:", kafka_set_size(c->voters),
-               c->voter_count);
-        cluster_print_brokers(c, c->voters);
-        printf(".\n");
+        printf(".\n%u of %u controllers run on brokers: %s.\n", kafka_set_size(c->voters),
+               c->voter_count, cluster_list_ids(c, c->voters, " ").text);
     } else {
         printf(". The results assume that the controllers, or ZooKeeper, keep their quorum.\n");
     }
@@ -198,26 +194,23 @@ static void print_reservations(const struct cluster *c)
             (int)cluster_controller(c)->settings[KAFKA_CONTROLLER_OFFSETS_REPLICATION].low, fatal,
             SIM_PLURAL(fatal), cause);
     }
-    cluster_print_assumptions(
-        "\nThese results are not an all-clear until you have checked what the import assumed:",
-        assumptions_of(c));
+    cluster_print_lines(
+        "\nThese results are not an all-clear until you have checked what the import assumed:\n",
+        "  - ", assumptions_of(c));
 }
 
 /* Releases the findings' JSON. */
 static bool print_json(const struct cluster *c, struct cluster_findings *findings)
 {
     cJSON *json = findings->json;
-    char *copy = assumptions_of(c) ? strdup(assumptions_of(c)) : NULL, *rest = copy;
+    const char *imported = assumptions_of(c) ? assumptions_of(c) : "";
+    char *copy = cluster_format("%s\n%s", imported, findings->assumptions), *rest = copy;
     cJSON_AddBoolToObject(json, "loss", findings->loss);
     cJSON_AddBoolToObject(json, "outage", findings->outage);
     cJSON_AddBoolToObject(json, "unfinished", findings->unfinished);
     gaps_json(&findings->gaps, json);
     cJSON *list = cJSON_AddArrayToObject(json, "assumptions");
-    for (const char *line; (line = survey_line(&rest));) {
-        cJSON_AddItemToArray(list, cJSON_CreateString(line));
-    }
-    rest = findings->assumptions;
-    for (const char *line; (line = survey_line(&rest));) {
+    for (const char *line; (line = strtok_r(NULL, "\n", &rest));) {
         cJSON_AddItemToArray(list, cJSON_CreateString(line));
     }
     free(copy);
@@ -272,10 +265,9 @@ static int apply_gates(const struct cluster *c, const struct cluster_findings *f
 
 #define PLAN_OPTION_COUNT 5
 
-struct plan_options { /* The texts may be NULL. */
-    uint64_t rate;
-    bool has_rate;
-    const char *log_dirs, *partition_size, *record_size, *bandwidth;
+struct plan_options {
+    struct runbook_load load;
+    const char *log_dirs, *partition_size, *record_size, *bandwidth; /* Or NULL. */
 };
 
 /* Leaves `value` alone if `text` is NULL. */
@@ -313,14 +305,7 @@ static bool read_sizes(const struct cluster *c, const char *file, int64_t *sizes
 static bool plan(struct cluster *c, const char *file, const struct plan_options *given, bool all,
                  struct cluster_findings *findings)
 {
-    struct runbook_load load = {.rate = given->rate,
-                                .record_bytes = 1000,
-                                .bandwidth = 125000000,
-                                .usual_bytes = 1000000000,
-                                .knows_rate = given->has_rate,
-                                .knows_record_bytes = given->record_size,
-                                .knows_bandwidth = given->bandwidth,
-                                .knows_usual_bytes = given->partition_size};
+    struct runbook_load load = given->load;
     if (load.rate < 1 || load.rate > 1000000000) {
         return errors_add("--rate: expected 1 to 1000000000 records a second");
     }
@@ -351,14 +336,16 @@ static int examine(int argc, char **argv, bool plans)
 {
     const char *words[2];
     struct option_list sets = {0}, fail_on = {0};
-    struct plan_options given = {.rate = 1000};
+    struct plan_options given = {
+        .load = {
+            .rate = 1000, .record_bytes = 1000, .bandwidth = 125000000, .usual_bytes = 1000000000}};
     bool all = false, json = false, gates[GATES] = {false};
     const struct option_row options[] = {
-        {"rate", OPTION_U64, &given.rate, &given.has_rate},
+        {"rate", OPTION_U64, &given.load.rate, &given.load.knows_rate},
         {"log-dirs", OPTION_TEXT, &given.log_dirs, NULL},
-        {"partition-size", OPTION_TEXT, &given.partition_size, NULL},
-        {"record-size", OPTION_TEXT, &given.record_size, NULL},
-        {"bandwidth", OPTION_TEXT, &given.bandwidth, NULL},
+        {"partition-size", OPTION_TEXT, &given.partition_size, &given.load.knows_usual_bytes},
+        {"record-size", OPTION_TEXT, &given.record_size, &given.load.knows_record_bytes},
+        {"bandwidth", OPTION_TEXT, &given.bandwidth, &given.load.knows_bandwidth},
         {"all", OPTION_FLAG, &all, NULL},
         {"set", OPTION_LIST, &sets, NULL},
         {"json", OPTION_FLAG, &json, NULL},
@@ -389,8 +376,8 @@ static int examine(int argc, char **argv, bool plans)
         cluster_what_if(&c, all, &findings);
     }
     if (good && !json) {
-        cluster_print_assumptions("\nThe figures of the steps rest on these assumptions:",
-                                  *findings.assumptions ? findings.assumptions : NULL);
+        cluster_print_lines("\nThe figures of the steps rest on these assumptions:\n", "  - ",
+                            findings.assumptions);
         print_reservations(&c);
     }
     const char *cause;

@@ -9,16 +9,10 @@
 
 #define KEY_BYTES 100
 
-/* The name of the server setting in "NAME=VALUE"; NULL if it is none. */
-static const char *setting_in(const char *set)
+/* The server setting in "NAME=VALUE"; NULL if it is none. */
+static const struct sim_setting *setting_in(const char *set)
 {
-    for (uint32_t i = 0; i < KAFKA_SET_COUNT; i++) {
-        const char *name = kafka_server_settings[i].name;
-        if (strncmp(set, name, strlen(name)) == 0 && set[strlen(name)] == '=') {
-            return name;
-        }
-    }
-    return NULL;
+    return strchr(set, '=') ? cluster_setting(set, strcspn(set, "=")) : NULL;
 }
 
 char *sets_with_path(const char *set, uint32_t group)
@@ -41,33 +35,25 @@ bool sets_load(struct cluster *c, struct scenario *scenario, const char *file,
 
 /* A setting without a path goes to the controller's group, where the import writes all settings. A
  * first load finds that group. */
-static bool find_group(const char *file, const char *setting, uint32_t *group)
+bool sets_place(const char *file, struct option_list *sets)
 {
-    struct scenario scenario;
+    struct scenario scenario = {0};
     struct cluster c = {0};
-    const bool good = sets_load(&c, &scenario, file, &(struct option_list){0});
-    if (good) {
-        const int64_t topics = kafka_value(cluster_controller(&c), "topics");
-        *group = cluster_controller(&c)->group;
-        if (topics >= 0 && strstr(scenario.plan.texts[topics], setting)) {
+    bool good = true;
+    for (size_t i = 0; i < sets->count; i++) {
+        const struct sim_setting *setting = setting_in(sets->items[i]);
+        good = good &&
+               (!setting || c.scenario || sets_load(&c, &scenario, file, &(struct option_list){0}));
+        const struct sim_plan_node *node = good && setting ? cluster_controller(&c) : NULL;
+        const int64_t topics = node ? kafka_value(node, "topics") : -1;
+        if (topics >= 0 && strstr(scenario.plan.texts[topics], setting->name)) {
             errors_note("topics with their own %s keep it; edit their Configs and import again",
-                        setting);
+                        setting->name);
         }
+        sets->items[i] = sets_with_path(sets->items[i], node ? node->group : 0);
     }
     cluster_release(&c);
     scenario_release(&scenario);
-    return good;
-}
-
-bool sets_place(const char *file, struct option_list *sets)
-{
-    bool good = true;
-    for (size_t i = 0; i < sets->count; i++) {
-        const char *setting = setting_in(sets->items[i]);
-        uint32_t group = 0;
-        good = good && (!setting || find_group(file, setting, &group));
-        sets->items[i] = sets_with_path(sets->items[i], group);
-    }
     return good;
 }
 

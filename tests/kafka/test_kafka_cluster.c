@@ -121,7 +121,7 @@ static char *draw_cluster(struct sim_rng *rng)
 {
     char *text;
     size_t size;
-    FILE *out = cluster_text(&text, &size);
+    FILE *out = open_memstream(&text, &size);
     for (int t = 0; t < 3; t++) {
         fprintf(out, "Topic: t%d PartitionCount: 6 Configs: min.insync.replicas=%d%s\n", t,
                 t == 1 ? 1 : 2, t == 2 ? ",unclean.leader.election.enable=true" : "");

@@ -10,6 +10,7 @@
 #include "nodes/kafka/metadata/placement.h"
 #include "nodes/kafka/metadata/topics.h"
 #include "reports/base/errors.h"
+#include "sim/base/text.h"
 
 #define NAMES_SHOWN 6
 
@@ -50,9 +51,21 @@ void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes)
     return memset(array + (*count)++ * element_bytes, 0, element_bytes);
 }
 
-FILE *cluster_text(char **text, size_t *size)
+FILE *cluster_text_begin(struct cluster_text *text)
 {
-    return or_exit(open_memstream(text, size));
+    return text->stream = or_exit(open_memstream(&text->bytes, &text->size_bytes));
+}
+
+char *cluster_text_end(struct cluster_text *text)
+{
+    (void)fclose(text->stream);
+    return text->bytes;
+}
+
+char *cluster_path_beside(const char *file, const char *name)
+{
+    const char *slash = *name == '/' ? NULL : strrchr(file, '/');
+    return cluster_format("%.*s%s", slash ? (int)(slash + 1 - file) : 0, file, name);
 }
 
 char *cluster_format(const char *format, ...)
@@ -203,23 +216,24 @@ uint32_t cluster_release_of(const struct cluster *c)
     return real > profile && !is_older ? real : profile;
 }
 
-void cluster_print_assumptions(const char *title, const char *text)
+void cluster_print_lines(const char *title, const char *prefix, const char *text)
 {
-    if (text) {
-        puts(title);
-    }
-    while (text && *text) {
+    for (; text && *text; title = "") {
         const size_t length = strcspn(text, "\n");
-        printf("  - %.*s\n", (int)length, text);
+        printf("%s%s%.*s\n", title, prefix, (int)length, text);
         text += length + (text[length] == '\n');
     }
 }
 
-void cluster_print_brokers(const struct cluster *c, kafka_set brokers)
+struct cluster_id_list cluster_list_ids(const struct cluster *c, kafka_set brokers,
+                                        const char *separator)
 {
+    struct cluster_id_list list = {""};
     for (kafka_set left = brokers; left; left &= left - 1) {
-        printf(" %d", c->brokers[__builtin_ctzll(left)].id);
+        SIM_APPEND(list.text, "%s%d", left == brokers ? "" : separator,
+                   c->brokers[__builtin_ctzll(left)].id);
     }
+    return list;
 }
 
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all)
@@ -240,6 +254,13 @@ void cluster_print_names(const struct cluster *c, const char *title, const bool 
     printf(more > 0 ? " and %u more\n" : "\n", more);
 }
 
+cJSON *cluster_add_item(cJSON *array)
+{
+    cJSON *item = cJSON_CreateObject();
+    cJSON_AddItemToArray(array, item);
+    return item;
+}
+
 void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked)
 {
     cJSON *names = cJSON_AddArrayToObject(object, key);
@@ -254,6 +275,17 @@ void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, 
 }
 
 /* ---- From a scenario ----------------------------------------------------------------------- */
+
+const struct sim_setting *cluster_setting(const char *key, size_t length)
+{
+    for (uint32_t i = 0; i < KAFKA_SET_COUNT; i++) {
+        const char *name = kafka_server_settings[i].name;
+        if (strncmp(key, name, length) == 0 && !name[length]) {
+            return &kafka_server_settings[i];
+        }
+    }
+    return NULL;
+}
 
 const struct sim_plan_node *cluster_controller(const struct cluster *c)
 {

@@ -112,9 +112,16 @@ bool cluster_fail(struct cluster *c, uint32_t line, const char *format, ...)
 /* Zeroed memory, and one more zeroed element of an array. Without memory the program ends. */
 void *cluster_alloc(size_t count, size_t element_bytes);
 void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes);
-/* A stream into memory; `*text` is to be freed after fclose(). */
-FILE *cluster_text(char **text, size_t *size);
-char *cluster_format(const char *format, ...) __attribute__((format(printf, 1, 2))); /* Free it. */
+struct cluster_text { /* A stream into memory. It must not move between these two calls. */
+    FILE *stream;
+    char *bytes;
+    size_t size_bytes;
+};
+FILE *cluster_text_begin(struct cluster_text *text);
+char *cluster_text_end(struct cluster_text *text); /* To be freed, like the next two. */
+/* The path of a file that another file names. */
+char *cluster_path_beside(const char *file, const char *name);
+char *cluster_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 uint32_t cluster_list_of(const char *name); /* A hash below CLUSTER_LISTS. */
 struct cluster_topic *cluster_add_topic(struct cluster *c, const char *name);
 /* Add a healthy partition to the last topic. */
@@ -137,16 +144,23 @@ void cluster_write_replicas(FILE *text, const struct cluster *c, const struct cl
                             uint32_t index);
 void cluster_write_lagging(FILE *text, const struct cluster *c, const struct cluster_partition *p,
                            const char *topic, uint32_t index);
-/* Print the lines of `text` as a list; nothing if it is NULL. */
-void cluster_print_assumptions(const char *title, const char *text);
+/* Print `title`, and each line of `text` after `prefix`; nothing if `text` is NULL or empty. */
+void cluster_print_lines(const char *title, const char *prefix, const char *text);
 /* The release that the real cluster runs, as 100 * major + minor. */
 uint32_t cluster_release_of(const struct cluster *c);
-/* Print their ids, each after a blank. */
-void cluster_print_brokers(const struct cluster *c, kafka_set brokers);
+struct cluster_id_list {
+    char text[12 * KAFKA_BROKERS_MAX];
+};
+struct cluster_id_list cluster_list_ids(const struct cluster *c, kafka_set brokers,
+                                        const char *separator);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all);
+cJSON *cluster_add_item(cJSON *array); /* Append an empty object, and return it. */
 /* Add the names of the marked partitions as an array. */
 void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked);
+
+/* The model's setting whose name is the first `length` bytes of `key`; NULL if it has none. */
+const struct sim_setting *cluster_setting(const char *key, size_t length);
 
 /* ---- describe.c and groups.c: to be called in this order ----------------------------------- */
 

@@ -137,8 +137,7 @@ static void add_losses(cJSON *json, const char *key, const struct cluster *c, st
     for (uint32_t n = 0; n < losses.count; n++) {
         const struct loss *loss = &losses.list[n];
         struct cluster after = cluster_fork(c);
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToArray(list, item);
+        cJSON *item = cluster_add_item(list);
         (void)cluster_apply(&after, CLUSTER_LOSE, loss->brokers);
         cJSON_AddStringToObject(item, "name", loss->name);
         cJSON *ids = cJSON_AddArrayToObject(item, "brokers");
@@ -170,13 +169,9 @@ void cluster_find_idle_losses(const struct cluster *c, struct gaps *gaps)
 {
     const kafka_set idle[] = {c->down, cluster_unused(c)};
     for (size_t i = 0; i < 2; i++) {
-        char ids[300] = "";
-        for (kafka_set left = idle[i]; left; left &= left - 1) {
-            SIM_APPEND(ids, " %d", c->brokers[__builtin_ctzll(left)].id);
-        }
         if (idle[i]) {
-            gaps_add(gaps, GAP_NO_EFFECT, "the loss of broker%s%s, %s",
-                     SIM_PLURAL(kafka_set_size(idle[i])), ids,
+            gaps_add(gaps, GAP_NO_EFFECT, "the loss of broker%s %s, %s",
+                     SIM_PLURAL(kafka_set_size(idle[i])), cluster_list_ids(c, idle[i], " ").text,
                      i == 0 ? "already down" : "on which no partition has a replica");
         }
     }

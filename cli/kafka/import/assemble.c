@@ -44,16 +44,6 @@ static const struct survey_server *first_listed(const struct survey *s)
     return NULL;
 }
 
-static const struct survey_server *find_server(const struct survey *s, long id)
-{
-    for (const struct survey_server *v = s->servers; v < s->servers + s->server_count; v++) {
-        if (v->id == id) {
-            return v;
-        }
-    }
-    return NULL;
-}
-
 static bool add_broker(const struct survey *s, struct cluster *c, int32_t id,
                        struct survey_place at)
 {
@@ -75,7 +65,7 @@ static bool add_voters(struct survey *s, struct cluster *c, struct survey_place 
         survey_print(s, "%s", voters && roles && strstr(roles, "controller") ? voters : "");
     for (const char *word; (word = strsep(&rest, ",")) && *word;) {
         const int32_t id = survey_number(word);
-        if (find_server(s, id) || cluster_place(c, id) >= 0 || s->racks.file) {
+        if (survey_find_server(s, id) || cluster_place(c, id) >= 0 || s->racks.file) {
             continue;
         }
         if (!add_broker(s, c, id, at)) {
@@ -113,7 +103,7 @@ static bool assume_brokers(struct survey *s, struct cluster *c)
                           " or `kcat -L`, a compose file, or Strimzi's resources");
     }
     for (int32_t id = 1; c->broker_count < needed || c->broker_count == 0; id++) {
-        if (!find_server(s, id) && cluster_place(c, id) < 0) {
+        if (!survey_find_server(s, id) && cluster_place(c, id) < 0) {
             (void)cluster_add_broker(c, 0, id);
         }
     }
@@ -156,7 +146,7 @@ static bool check_brokers(struct survey *s, const struct cluster *c)
 {
     const struct survey_server *listed = first_listed(s);
     for (uint32_t i = 0; listed && i < c->broker_count; i++) {
-        const struct survey_server *v = find_server(s, c->brokers[i].id);
+        const struct survey_server *v = survey_find_server(s, c->brokers[i].id);
         const char *other = v && !v->listed ? v->at.file
                             : s->racks.file ? s->racks.file
                                             : s->listing.file;
@@ -176,7 +166,7 @@ static bool take_racks(struct survey *s, struct cluster *c)
     char zones[KAFKA_BROKERS_MAX][SIM_NAME_MAX];
     uint32_t count = 0;
     for (; count < c->broker_count; count++) {
-        const struct survey_server *v = find_server(s, c->brokers[count].id);
+        const struct survey_server *v = survey_find_server(s, c->brokers[count].id);
         const char *rack = v ? survey_value_on(s, "broker.rack", v->id) : NULL;
         if (!rack || strstr(rack, "${")) {
             break;
@@ -188,7 +178,7 @@ static bool take_racks(struct survey *s, struct cluster *c)
         if (*zone && count > 1 && strcmp(zone, zones[i]) != 0) {
             return errors_in(
                 s->racks.file, 0, "broker %d is in rack %s here, but in %s in %s; " ONE_CLUSTER,
-                c->brokers[i].id, zone, zones[i], find_server(s, c->brokers[i].id)->at.file);
+                c->brokers[i].id, zone, zones[i], survey_find_server(s, c->brokers[i].id)->at.file);
         }
         if (!*zone) {
             memcpy(zone, zones[i], SIM_NAME_MAX);

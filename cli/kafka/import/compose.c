@@ -30,9 +30,7 @@ static char *expanded(const struct compose *c, const cJSON *tree, const char *pa
 /* Add the variables of a file whose name is relative to the compose file. */
 static bool read_env_file(const struct compose *c, const char *name, struct survey_pairs *found)
 {
-    const char *slash = *name == '/' ? NULL : strrchr(c->file, '/');
-    const char *path =
-        survey_print(c->survey, "%.*s%s", slash ? (int)(slash - c->file) + 1 : 0, c->file, name);
+    const char *path = survey_own(c->survey, cluster_path_beside(c->file, name));
     char *text = c->survey->read_file(path);
     if (text) {
         variables_collect(c->survey, path, survey_own(c->survey, text), found);
@@ -62,9 +60,7 @@ static void read_environment(const struct compose *c, struct service *v)
         }
     }
     const cJSON *environment = yaml_tree_get(v->tree, "environment");
-    const cJSON *item;
-    cJSON_ArrayForEach(item, environment)
-    {
+    YAML_TREE_EACH (item, environment, "") {
         char *value = expanded(c, item, "");
         const char *name = cJSON_IsObject(environment) ? item->string : strsep(&value, "=");
         if (!value || cJSON_IsNull(item)) { /* The value comes from outside, if there is one. */
@@ -86,10 +82,8 @@ static void read_environment(const struct compose *c, struct service *v)
 static void add_words(const struct compose *c, struct script *p, const cJSON *command,
                       struct script_words *words)
 {
-    const cJSON *item;
     p->at = command ? yaml_tree_place(c->file, command) : p->at;
-    cJSON_ArrayForEach(item, command)
-    {
+    YAML_TREE_EACH (item, command, "") {
         script_add_word(words, expanded(c, item, ""));
     }
     script_split(p, expanded(c, command, ""), words);
@@ -226,7 +220,6 @@ bool compose_read(struct survey *s, const char *file, const cJSON *document, boo
 {
     struct compose c = {s, file};
     const cJSON *services = yaml_tree_get(document, "services");
-    const cJSON *service;
     bool good = true;
     services = services ? services : document; /* The first format has them at the top. */
     if (!cJSON_IsObject(services)) {
@@ -240,8 +233,7 @@ bool compose_read(struct survey *s, const char *file, const cJSON *document, boo
                       file);
     }
     (void)read_env_file(&c, ".env", &c.dot_env);
-    cJSON_ArrayForEach(service, services)
-    {
+    YAML_TREE_EACH (service, services, "") {
         if (good && cJSON_IsObject(service) && !survey_starts(service->string, "x-") &&
             yaml_tree_get(services, service->string) == service) {
             good = read_service(&c, service, found);

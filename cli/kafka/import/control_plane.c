@@ -1,11 +1,10 @@
-#define _POSIX_C_SOURCE 200809L
-#include "cli/kafka/import/control_plane.h"
+/* What an import concludes about the version of a cluster, and its controllers or ZooKeeper. */
+#include "cli/kafka/import/survey.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "cli/kafka/import/survey.h"
 #include "reports/base/errors.h"
 
 #define USUAL_RELEASE 309 /* Releases are 100 * major + minor. */
@@ -214,11 +213,7 @@ static void assume_voters(const struct evidence *e)
     for (int32_t place = 0; kafka_set_size(voters) < plane->count; place++) {
         voters |= kafka_bit(place);
     }
-    plane->voters = "";
-    for (kafka_set left = voters; left; left &= left - 1) {
-        plane->voters = survey_print(e->survey, "%s%s%d", plane->voters, left == voters ? "" : ",",
-                                     c->brokers[__builtin_ctzll(left)].id);
-    }
+    plane->voters = survey_print(e->survey, "%s", cluster_list_ids(c, voters, ",").text);
     SURVEY_ASSUME(
         e->survey,
         "The controllers are assumed to run on brokers %s. If `kafka-metadata-quorum.sh "

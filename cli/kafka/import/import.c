@@ -35,18 +35,9 @@ static void write_lagging(FILE *text, const struct cluster *c)
     }
 }
 
-static void write_ids(FILE *text, const struct cluster *c)
-{
-    for (uint32_t i = 0; i < c->broker_count; i++) {
-        fprintf(text, "%s%d", i ? " " : "", c->brokers[i].id);
-    }
-}
-
 static void write_set(FILE *text, const struct cluster *c, const char *name, kafka_set set)
 {
-    for (kafka_set left = set; left; left &= left - 1) {
-        fprintf(text, "%s%d", left == set ? name : ",", c->brokers[__builtin_ctzll(left)].id);
-    }
+    fprintf(text, "%s%s", set ? name : "", cluster_list_ids(c, set, ",").text);
 }
 
 static void write_states(FILE *text, const struct cluster *c)
@@ -68,15 +59,12 @@ static void write_states(FILE *text, const struct cluster *c)
 static void add_text(cJSON *config, const char *key, const struct cluster *c,
                      void (*write)(FILE *, const struct cluster *))
 {
-    char *text;
-    size_t size;
-    FILE *stream = cluster_text(&text, &size);
-    write(stream, c);
-    (void)fclose(stream);
-    if (size > 0) {
-        cJSON_AddStringToObject(config, key, text);
+    struct cluster_text text;
+    write(cluster_text_begin(&text), c);
+    if (*cluster_text_end(&text)) {
+        cJSON_AddStringToObject(config, key, text.bytes);
     }
-    free(text);
+    free(text.bytes);
 }
 
 /* ---- Nodes --------------------------------------------------------------------------------- */
@@ -113,8 +101,7 @@ static cJSON *zones_of_voters(const struct cluster *c, const char *voters)
 static cJSON *add_group(cJSON *root, const char *kind, const char *name, uint32_t count,
                         cJSON *zones)
 {
-    cJSON *node = cJSON_CreateObject();
-    cJSON_AddItemToArray(cJSON_GetObjectItem(root, "nodes"), node);
+    cJSON *node = cluster_add_item(cJSON_GetObjectItem(root, "nodes"));
     cJSON_AddStringToObject(node, "kind", kind);
     cJSON_AddStringToObject(node, "name", name);
     cJSON_AddNumberToObject(node, "count", count);
@@ -140,7 +127,8 @@ static void add_servers(cJSON *root, const struct cluster *c, const struct surve
         name);
     cJSON_AddStringToObject(config, "kafka.version", kafka_versions[plane->version]);
     add_text(config, "topics", c, write_topics);
-    add_text(config, "imported.broker.ids", c, write_ids);
+    cJSON_AddStringToObject(config, "imported.broker.ids",
+                            cluster_list_ids(c, cluster_all(c), " ").text);
     add_text(config, "imported.partition.states", c, write_states);
     add_text(config, "imported.lagging.replicas", c, write_lagging);
     if (plane->release > kafka_release(plane->version)) {
@@ -200,14 +188,6 @@ static void add_producers(cJSON *root, const struct cluster *c)
     }
 }
 
-/* Add the members of `row` that `all` lacks, as many as fit. */
-static void unite_members(struct cluster_group *all, const struct cluster_group *row)
-{
-    for (uint32_t m = 0; m < row->member_count; m++) {
-        cluster_add_member(all, row->members[m]);
-    }
-}
-
 /* List the topics of a group from its row `first` on, as many as a consumer can subscribe to, and
  * mark their rows. Returns the number of their members; 0 if none fits. */
 static uint32_t list_topics(const struct cluster *c, uint32_t first, bool *listed, char *list)
@@ -222,7 +202,9 @@ static uint32_t list_topics(const struct cluster *c, uint32_t first, bool *liste
             list += snprintf(list, KAFKA_TOPIC_NAME + 1, "%s%s", topics++ ? "," : "", topic->name);
             listed[g] = true;
             partitions += topic->count;
-            unite_members(&all, row);
+            for (uint32_t m = 0; m < row->member_count; m++) {
+                cluster_add_member(&all, row->members[m]);
+            }
         }
     }
     return all.member_count;
@@ -347,7 +329,7 @@ char *cluster_import(const struct cluster *c, struct survey *s)
         (void)fputs(scenario.warnings ? scenario.warnings : "", stdout);
         print_list("Settings that the model ignores: ", &s->ignored, scenario.without_effect);
         print_list("Ignored, because they are not settings of Kafka: ", &s->foreign, c->foreign);
-        cluster_print_assumptions("Assumptions, which what-if and plan repeat:", words.source);
+        cluster_print_lines("Assumptions, which what-if and plan repeat:\n", "  - ", words.source);
         text = scenario_write(&scenario.plan, &words, &problem);
     }
     for (size_t i = 0; !text && (i == 0 || i < scenario.error_count); i++) {

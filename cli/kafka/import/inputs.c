@@ -2,7 +2,6 @@
 #include "cli/kafka/import/survey.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdlib.h>
 
 #include "reports/base/errors.h"
@@ -17,20 +16,6 @@ void *survey_own(struct survey *s, void *memory)
 {
     void **slot = cluster_append((void *)&s->owned, &s->owned_count, sizeof *slot);
     return *slot = memory;
-}
-
-char *survey_print(struct survey *s, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    const int length = vsnprintf(NULL, 0, format, arguments);
-    va_end(arguments);
-    const size_t size = length > 0 ? (size_t)length + 1 : 1;
-    char *text = cluster_alloc(size, 1);
-    va_start(arguments, format);
-    (void)vsnprintf(text, size, format, arguments);
-    va_end(arguments);
-    return survey_own(s, text);
 }
 
 void survey_release(struct survey *s)
@@ -265,11 +250,9 @@ static bool read_properties(struct survey *s, const char *file, char *text)
 static bool read_documents(struct survey *s, const char *file, const char *text)
 {
     const cJSON *documents = yaml_tree_read(s, file, text);
-    const cJSON *document;
     bool good = documents != NULL, found = false;
     s->unread_kind = NULL;
-    cJSON_ArrayForEach(document, documents)
-    {
+    YAML_TREE_EACH (document, documents, "") {
         if (yaml_tree_get(document, "brokers") && yaml_tree_get(document, "topics")) {
             good = good && kcat_read_json(s, file, document);
             found = true;

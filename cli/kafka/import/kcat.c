@@ -5,8 +5,6 @@
 
 #include "reports/base/errors.h"
 
-#define CUT_OFF "is the output cut off?"
-
 struct kcat {
     struct survey *survey;
     struct survey_place at;
@@ -72,9 +70,9 @@ static bool read_partition(struct kcat *k, const char *line)
     const char *replicas = strstr(line, ", replicas: ");
     const char *isr = strstr(line, ", isrs:");
     if (!k->topic || !leader || !replicas || !isr) {
-        return errors_in(
-            k->at.file, k->at.line,
-            "expected a partition of a topic, with its leader, replicas and isrs; " CUT_OFF);
+        return errors_in(k->at.file, k->at.line,
+                         "expected a partition of a topic, with its leader, replicas and "
+                         "isrs; " CLUSTER_CUT_OFF);
     }
     struct cluster_row *row = add_row(k);
     row->number = (int32_t)strtol(line + strlen("partition "), NULL, 10);
@@ -99,7 +97,7 @@ static bool read_line(struct kcat *k, char *line)
         rest = strstr(line, "\" with ");
         if (!rest || !strstr(rest, " partitions:")) {
             return errors_in(k->at.file, k->at.line,
-                             "expected a topic with its partitions; " CUT_OFF);
+                             "expected a topic with its partitions; " CLUSTER_CUT_OFF);
         }
         *rest = '\0';
         return add_topic(k, line + strlen("topic \""), strtol(rest + strlen("\" with "), NULL, 10));
@@ -122,15 +120,16 @@ bool kcat_read_text(struct survey *s, const char *file, char *text)
         good = read_line(&k, survey_trim(line));
     }
     if (good && k.stated_topics < 0) {
-        good = errors_in(file, 0, "the line with the number of topics is missing; " CUT_OFF);
+        good =
+            errors_in(file, 0, "the line with the number of topics is missing; " CLUSTER_CUT_OFF);
     } else if (good && k.stated_topics != k.topics) {
-        good = errors_in(file, 0, "kcat found %ld topics, but the file lists %ld; " CUT_OFF,
+        good = errors_in(file, 0, "kcat found %ld topics, but the file lists %ld; " CLUSTER_CUT_OFF,
                          k.stated_topics, k.topics);
     }
     const struct cluster_row *last = s->row_count > 0 ? &s->rows[s->row_count - 1] : NULL;
     if (good && !text && last && last->line == k.at.line &&
         (last->isr.count != last->replicas.count || last->stated)) {
-        good = errors_in(file, 0, "the last line has a short Isr and no newline; " CUT_OFF);
+        good = errors_in(file, 0, "the last line has a short Isr and no newline; " CLUSTER_CUT_OFF);
     }
     return good && survey_keep(&s->listing, file, NULL);
 }
@@ -140,9 +139,7 @@ bool kcat_read_text(struct survey *s, const char *file, char *text)
 static struct cluster_ids ids_in(const cJSON *list)
 {
     struct cluster_ids ids = {0};
-    const cJSON *item;
-    cJSON_ArrayForEach(item, list)
-    {
+    YAML_TREE_EACH (item, list, "") {
         cluster_add_id(&ids, survey_number(yaml_tree_text(item, "id")));
     }
     return ids;
@@ -151,12 +148,10 @@ static struct cluster_ids ids_in(const cJSON *list)
 static bool read_topic(struct kcat *k, const cJSON *topic)
 {
     const cJSON *partitions = yaml_tree_get(topic, "partitions");
-    const cJSON *p;
     if (!add_topic(k, yaml_tree_text(topic, "topic"), cJSON_GetArraySize(partitions))) {
         return false;
     }
-    cJSON_ArrayForEach(p, partitions)
-    {
+    YAML_TREE_EACH (p, partitions, "") {
         struct cluster_row *row = add_row(k);
         row->number = survey_number(yaml_tree_text(p, "partition"));
         row->leader = survey_number(yaml_tree_text(p, "leader"));
@@ -169,17 +164,12 @@ static bool read_topic(struct kcat *k, const cJSON *topic)
 bool kcat_read_json(struct survey *s, const char *file, const cJSON *document)
 {
     struct kcat k = {s, {file, 0}};
-    const cJSON *brokers = yaml_tree_get(document, "brokers"),
-                *topics = yaml_tree_get(document, "topics");
     const char *query = yaml_tree_text(document, "query topic");
-    const cJSON *item;
     bool good = true;
-    cJSON_ArrayForEach(item, brokers)
-    {
+    YAML_TREE_EACH (item, document, "brokers") {
         good = good && add_broker(&k, survey_number(yaml_tree_text(item, "id")));
     }
-    cJSON_ArrayForEach(item, topics)
-    {
+    YAML_TREE_EACH (item, document, "topics") {
         good = good && read_topic(&k, item);
     }
     if (*query && strcmp(query, "*") != 0) {

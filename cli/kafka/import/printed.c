@@ -7,7 +7,6 @@
 #include "reports/base/errors.h"
 
 #define DUMP_HEADER "KafkaConfig values:"
-#define CUT_OFF "is the output cut off?"
 
 /* ---- The dump in a log ---------------------------------------------------------------------- */
 
@@ -58,7 +57,7 @@ static bool close_unfinished(struct survey *s, struct dump *dump)
                ? close_dump(s, dump)
                : errors_in(dump->at.file, dump->at.line,
                            "this list of settings lacks its last line, such as "
-                           "\"(kafka.server.KafkaConfig)\"; " CUT_OFF);
+                           "\"(kafka.server.KafkaConfig)\"; " CLUSTER_CUT_OFF);
 }
 
 /* "\tKEY = VALUE", perhaps after a timestamp. The name of the logger ends the list. */
@@ -204,7 +203,7 @@ static bool read_header(struct section *e, const char *line, char *entity)
         return false;
     }
     if (!list) {
-        return errors_in(e->at.file, e->at.line, "the header is incomplete; " CUT_OFF);
+        return errors_in(e->at.file, e->at.line, "the header is incomplete; " CLUSTER_CUT_OFF);
     }
     *list = '\0';
     const char *type = strsep(&entity, " ");
@@ -249,7 +248,7 @@ static bool read_config_line(struct section *e, char *line)
     }
     if (e->entity == NONE) {
         return errors_in(e->at.file, e->at.line,
-                         "no line before this one names the topic or broker; " CUT_OFF);
+                         "no line before this one names the topic or broker; " CLUSTER_CUT_OFF);
     }
     *mark = '\0';
     const char *key = strsep(&line, "=");

@@ -32,9 +32,9 @@ static size_t unit_length(const char *text)
 /* Read a word, and remove its quotes. Compose splits a command in this way, too. */
 static char *take_word(struct script *p, const char **text)
 {
-    char *word, quote = '\0';
-    size_t size;
-    FILE *out = cluster_text(&word, &size);
+    char quote = '\0';
+    struct cluster_text word;
+    FILE *out = cluster_text_begin(&word);
     const char *at = *text;
     while (*at && (quote || !strchr(" \t" OPERATORS, *at))) {
         if (*at == '\\' && at[1] && (!quote || (quote == '"' && strchr("$`\"\\\n", at[1])))) {
@@ -46,10 +46,9 @@ static char *take_word(struct script *p, const char **text)
             at += fwrite(at, 1, quote == '\'' ? 1 : unit_length(at), out);
         }
     }
-    (void)fclose(out);
     p->is_broken |= quote != '\0';
     *text = at;
-    return survey_own(p->survey, word);
+    return survey_own(p->survey, cluster_text_end(&word));
 }
 
 static const char *skip_blanks(const char *at, const char *blanks)

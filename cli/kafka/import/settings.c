@@ -32,15 +32,11 @@ static const char *const structure_keys[] = {ROLES,
 /* NULL if the model has no such setting, or if the import writes it itself. */
 static const struct sim_setting *modelled(const char *key)
 {
-    for (uint32_t i = KAFKA_SET_VERSION + 1; i < KAFKA_SET_COUNT; i++) {
-        const struct sim_setting *setting = &kafka_server_settings[i];
-        if (strcmp(setting->name, key) == 0) {
-            return setting->type == SIM_SETTING_TEXT || suggest_is_listed(structure_keys, key)
-                       ? NULL
-                       : setting;
-        }
-    }
-    return NULL;
+    const struct sim_setting *row = cluster_setting(key, strlen(key));
+    return !row || row == &kafka_server_settings[KAFKA_SET_VERSION] ||
+                   row->type == SIM_SETTING_TEXT || suggest_is_listed(structure_keys, key)
+               ? NULL
+               : row;
 }
 
 bool survey_is_key(const char *key)
@@ -241,12 +237,20 @@ bool survey_set(struct survey *s, const struct survey_pair *pair, struct survey_
     return new.pair.value &&keep(s, &new);
 }
 
-struct survey_server *survey_server(struct survey *s, int32_t id, struct survey_place at)
+struct survey_server *survey_find_server(struct survey *s, int32_t id)
 {
     for (uint32_t i = 0; i < s->server_count; i++) {
         if (s->servers[i].id == id) {
             return &s->servers[i];
         }
+    }
+    return NULL;
+}
+
+struct survey_server *survey_server(struct survey *s, int32_t id, struct survey_place at)
+{
+    if (survey_find_server(s, id)) {
+        return survey_find_server(s, id);
     }
     if (s->server_count == SURVEY_SERVERS_MAX) {
         errors_in(at.file, at.line, "too many servers; the limit is %d brokers", KAFKA_BROKERS_MAX);

@@ -50,9 +50,7 @@ void strimzi_collect(struct survey *s, const char *file, const cJSON *document, 
     const char *kind = yaml_tree_text(document, "kind");
     const bool is_ours = is_kind(document, "Kafka") || is_kind(document, "KafkaNodePool") ||
                          is_kind(document, "KafkaTopic");
-    const cJSON *item;
-    cJSON_ArrayForEach(item, items)
-    {
+    YAML_TREE_EACH (item, items, "") {
         strimzi_collect(s, file, item, found);
     }
     if (survey_starts(yaml_tree_text(document, "apiVersion"), "kafka.strimzi.io/") && is_ours) {
@@ -157,10 +155,7 @@ static int by_name(const void *left, const void *right)
 
 static void take_ids_of_status(struct strimzi *z, struct pool *pool)
 {
-    const cJSON *ids = yaml_tree_get(pool->resource->tree, "status nodeIds");
-    const cJSON *item;
-    cJSON_ArrayForEach(item, ids)
-    {
+    YAML_TREE_EACH (item, pool->resource->tree, "status nodeIds") {
         const int32_t id = survey_number(yaml_tree_text(item, ""));
         if (id >= 0 && pool->id_count < SURVEY_SERVERS_MAX && !is_taken(z, id)) {
             pool->ids[pool->id_count++] = id;
@@ -211,11 +206,8 @@ static bool assign_ids(struct strimzi *z)
 
 static const char *roles_of(struct survey *s, const struct pool *pool)
 {
-    const cJSON *roles = yaml_tree_get(pool->spec, "roles");
-    const cJSON *role;
     char text[64] = "";
-    cJSON_ArrayForEach(role, roles)
-    {
+    YAML_TREE_EACH (role, pool->spec, "roles") {
         SIM_APPEND(text, "%s,", yaml_tree_text(role, ""));
     }
     return survey_print(s, "%s", text);
@@ -223,11 +215,8 @@ static const char *roles_of(struct survey *s, const struct pool *pool)
 
 static bool is_ephemeral(const cJSON *storage)
 {
-    const cJSON *volumes = yaml_tree_get(storage, "volumes");
-    const cJSON *volume;
     bool found = strcmp(yaml_tree_text(storage, "type"), "ephemeral") == 0;
-    cJSON_ArrayForEach(volume, volumes)
-    {
+    YAML_TREE_EACH (volume, storage, "volumes") {
         found |= is_ephemeral(volume);
     }
     return found;

@@ -15,7 +15,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "cli/kafka/import/control_plane.h"
+#include "cli/kafka/cluster/cluster.h"
 
 #define SURVEY_ALL (-1) /* In place of a server's id: every server. */
 #define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)
@@ -109,6 +109,16 @@ struct survey_list { /* Without duplicates. */
     uint32_t count;
 };
 
+struct control_plane { /* The version of a cluster, and its controllers or ZooKeeper. */
+    enum kafka_version version;
+    uint32_t release; /* The real one, which may be newer. */
+    bool zookeeper;
+    uint32_t count;     /* Of controllers or ZooKeeper servers. */
+    const char *voters; /* Their ids, between commas; NULL: unknown. */
+    bool disables_elr;  /* Although the version has eligible leader replicas by default. */
+    bool enables_elr;   /* Although it has not. */
+};
+
 struct survey { /* Start with all zero but `read_file`. */
     /* The text of a file that an input names, to be freed; NULL if it cannot be read. */
     char *(*read_file)(const char *file);
@@ -156,7 +166,7 @@ void survey_release(struct survey *s);
 
 /* Memory that is freed with the survey. */
 void *survey_own(struct survey *s, void *memory);
-char *survey_print(struct survey *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
+#define survey_print(s, ...) ((char *)survey_own(s, cluster_format(__VA_ARGS__)))
 /* Cut the next line off a text, and return it; NULL at the end. */
 char *survey_line(char **text);
 /* Without the blanks at both ends; changes the text. */
@@ -185,6 +195,7 @@ void survey_add_release(struct survey *s, uint32_t release, struct survey_place 
 bool survey_is_key(const char *key);
 /* Check a setting, and keep it, or list it as ignored. Borrows its texts. */
 bool survey_set(struct survey *s, const struct survey_pair *pair, struct survey_scope scope);
+struct survey_server *survey_find_server(struct survey *s, int32_t id); /* Or NULL. */
 /* The server with this id, which is added as a broker if it is new; NULL if there are too many. */
 struct survey_server *survey_server(struct survey *s, int32_t id, struct survey_place at);
 /* node.id or broker.id; SURVEY_ALL if a configuration has no valid one. */
@@ -207,6 +218,10 @@ const cJSON *yaml_tree_read(struct survey *s, const char *file, const char *text
 /* Follow a path of keys between blanks, such as "spec kafka"; NULL if there is nothing. */
 const cJSON *yaml_tree_get(const cJSON *tree, const char *path);
 const char *yaml_tree_text(const cJSON *tree, const char *path); /* "" unless it is a scalar. */
+/* Loop over the items, or the members, at a path. */
+#define YAML_TREE_EACH(item, tree, path)                                                           \
+    for (const cJSON *item = yaml_tree_first(tree, path); item; item = item->next)
+const cJSON *yaml_tree_first(const cJSON *tree, const char *path);
 struct survey_place yaml_tree_place(const char *file, const cJSON *tree);
 
 /* `found` is set if the document has a Kafka server. */
@@ -262,6 +277,19 @@ char *variables_expand(struct survey *s, const char *text, const struct survey_p
 bool variables_configure(struct survey *s, const struct survey_pairs *variables, enum image image,
                          uint32_t count, struct survey_place at);
 bool variables_read(struct survey *s, const char *file, char *text);
+
+/* ---- control_plane.c ----------------------------------------------------------------------- */
+
+/* Fill the survey's `plane`, and add to its assumptions; false after a message. `version` is the
+ * value of --version, or NULL. */
+bool control_plane_init(struct survey *s, const struct cluster *c, const char *version);
+
+/* The release of Apache Kafka, as 100 * major + minor, in "3.5.1", "2.8-IV1", "4.x",
+ * "kafka_2.13-3.9.0" or Confluent's "7.5.0"; 0 if the text names none. With `confluent`, or after
+ * "cp-", numbers below 5 are Confluent's, too. */
+uint32_t control_plane_release(const char *text, bool confluent);
+/* Choose the newest profile of a mode that is not above the release; false if there is none. */
+bool control_plane_choose(struct control_plane *plane, bool zookeeper, uint32_t release);
 
 /* ---- assemble.c and import.c --------------------------------------------------------------- */
 

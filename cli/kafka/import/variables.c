@@ -91,12 +91,9 @@ static void expand(FILE *out, const char *text, const char *end, const struct su
 
 char *variables_expand(struct survey *s, const char *text, const struct survey_pairs *known)
 {
-    char *result;
-    size_t size;
-    FILE *out = cluster_text(&result, &size);
-    expand(out, text, text + strlen(text), known, 0);
-    (void)fclose(out);
-    return survey_trim(survey_own(s, result));
+    struct cluster_text result;
+    expand(cluster_text_begin(&result), text, text + strlen(text), known, 0);
+    return survey_trim(survey_own(s, cluster_text_end(&result)));
 }
 
 /* ---- Files of variables -------------------------------------------------------------------- */
@@ -293,13 +290,10 @@ static bool add_image_defaults(struct survey *s, enum image image, bool bare, in
     return good;
 }
 
-static bool is_listed(const struct survey *s, int32_t id, const char *file)
+static bool is_listed(struct survey *s, int32_t id, const char *file)
 {
-    bool found = false;
-    for (const struct survey_server *v = s->servers; v < s->servers + s->server_count; v++) {
-        found |= v->id == id && v->listed && (!file || v->at.file == file);
-    }
-    return found;
+    const struct survey_server *v = survey_find_server(s, id);
+    return v && v->listed && (!file || v->at.file == file);
 }
 
 static bool add_listed(struct survey *s, struct survey_pairs *settings, enum image image,

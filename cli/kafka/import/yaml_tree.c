@@ -288,6 +288,12 @@ const cJSON *yaml_tree_get(const cJSON *tree, const char *path)
     return cJSON_IsNull(tree) ? NULL : tree;
 }
 
+const cJSON *yaml_tree_first(const cJSON *tree, const char *path)
+{
+    tree = yaml_tree_get(tree, path);
+    return tree ? tree->child : NULL;
+}
+
 const char *yaml_tree_text(const cJSON *tree, const char *path)
 {
     const char *text = cJSON_GetStringValue(yaml_tree_get(tree, path));

@@ -70,14 +70,8 @@ static struct cluster_topic *own_topics(const struct change_reader *r, struct ch
 /* The model's row for a number or a flag; NULL if it has none. */
 static const struct sim_setting *row_of(const char *key)
 {
-    for (const struct sim_setting *row = kafka_server_settings;
-         row < kafka_server_settings + KAFKA_SET_COUNT; row++) {
-        if (strcmp(row->name, key) == 0 &&
-            (row->type == SIM_SETTING_COUNT || row->type == SIM_SETTING_BOOL)) {
-            return row;
-        }
-    }
-    return NULL;
+    const struct sim_setting *row = cluster_setting(key, strlen(key));
+    return row && (row->type == SIM_SETTING_COUNT || row->type == SIM_SETTING_BOOL) ? row : NULL;
 }
 
 static bool read_value(struct change_reader *r, const struct sim_setting *row, const char *text,

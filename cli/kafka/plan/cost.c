@@ -238,8 +238,7 @@ static cJSON *reassignment_json(const struct change *change, const struct cluste
     for (uint32_t n = 0; n < change->move_count; n++) {
         const struct change_move *m = &change->moves[n];
         const struct cluster_partition *p = &c->partitions[m->partition];
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToArray(list, item);
+        cJSON *item = cluster_add_item(list);
         cJSON_AddStringToObject(item, "topic", c->topics[p->info.topic].name);
         cJSON_AddNumberToObject(item, "partition", p->number);
         cJSON *ids = cJSON_AddArrayToObject(item, "replicas");

@@ -46,9 +46,8 @@ static cJSON *read_objects(struct survey *s, const char *file, const char *given
     char *text = survey_print(s, "%s", given);
     survey_tidy(text);
     char *from = heading && strstr(text, heading) ? strstr(text, heading) : text;
-    char *yaml; /* A sequence, in which the objects keep their lines. */
-    size_t size;
-    FILE *stream = cluster_text(&yaml, &size);
+    struct cluster_text yaml; /* A sequence, in which the objects keep their lines. */
+    FILE *stream = cluster_text_begin(&yaml);
     (void)fputc('[', stream);
     for (char *start; (start = object_start(from)); text = from) {
         for (; text < start; text++) {
@@ -58,8 +57,7 @@ static cJSON *read_objects(struct survey *s, const char *file, const char *given
         (void)fprintf(stream, "%.*s,", (int)(from - start), start);
     }
     (void)fputc(']', stream);
-    (void)fclose(stream);
-    const cJSON *documents = yaml_tree_read(s, file, survey_own(s, yaml));
+    const cJSON *documents = yaml_tree_read(s, file, survey_own(s, cluster_text_end(&yaml)));
     if (!documents) {
         errors_in(file, 0, "expected the JSON that Kafka's tool prints; is it cut off?");
     }
@@ -117,8 +115,7 @@ static bool read_move(const struct cluster *c, const char *file, const cJSON *it
         return errors_in(file, line, "%s-%d is listed twice, which Kafka refuses", topic, number);
     }
     listed[partition] = true;
-    const cJSON *folders = yaml_tree_get(item, "log_dirs");
-    for (const cJSON *folder = folders ? folders->child : NULL; folder; folder = folder->next) {
+    YAML_TREE_EACH (folder, item, "log_dirs") {
         if (cJSON_IsString(folder) && strcmp(folder->valuestring, "any") != 0) {
             (void)snprintf(change->notes, sizeof change->notes,
                            "moves between the log directories of one broker are not counted\n");

@@ -229,18 +229,6 @@ bool change_read_drain(struct change_reader *r, char *words, struct runbook_step
 
 /* ---- reassign ------------------------------------------------------------------------------ */
 
-/* The path of a file that the runbook names, to be freed. */
-static char *beside(const char *runbook, const char *name)
-{
-    const char *slash = *name == '/' ? NULL : strrchr(runbook, '/');
-    char *path;
-    size_t size;
-    FILE *stream = cluster_text(&path, &size);
-    (void)fprintf(stream, "%.*s%s", slash ? (int)(slash + 1 - runbook) : 0, runbook, name);
-    (void)fclose(stream);
-    return path;
-}
-
 bool change_read_reassign(struct change_reader *r, char *words, struct runbook_step *step)
 {
     if (!take_throttle(r, words, step->change)) {
@@ -249,7 +237,7 @@ bool change_read_reassign(struct change_reader *r, char *words, struct runbook_s
     char *name = survey_trim(words);
     name += strspn(name, "\"'");
     name[strcspn(name, "\"'")] = '\0';
-    char *path = beside(r->files->runbook, name);
+    char *path = cluster_path_beside(r->files->runbook, name);
     char *text = *name ? r->files->read(path) : NULL;
     bool good = text != NULL;
     if (!good) {

@@ -8,9 +8,9 @@
 #include "sim/base/text.h"
 
 struct report {
-    struct cluster state;             /* Predicted, to see which replicas are destroyed. */
-    bool *gone;                       /* Room for a mark for each partition. */
-    struct cluster_findings findings; /* Of all tables so far. */
+    struct cluster state;              /* Predicted, to see which replicas are destroyed. */
+    bool *gone;                        /* Room for a mark for each partition. */
+    struct cluster_findings *findings; /* They are added to. */
     const struct runbook_load *load;
     struct change_cost cost; /* Of the step, if it moves replicas. */
     bool all;
@@ -108,18 +108,17 @@ static void print_skipped(const struct cluster *c, const struct runbook_step *st
     if (idle_because(c, step, concerned)) {
         printf("    changes nothing: %s\n", idle_because(c, step, concerned));
     } else if (step->action == CLUSTER_ROLL && concerned != step->brokers) {
-        printf("    skips brokers that are down, and does not start them:");
-        cluster_print_brokers(c, step->brokers & ~concerned);
-        printf("\n");
+        printf("    skips brokers that are down, and does not start them: %s\n",
+               cluster_list_ids(c, step->brokers & ~concerned, " ").text);
     }
 }
 
 static void assume(struct report *r, bool applies, const char *what, uint64_t value,
                    enum units_class unit, const char *option)
 {
-    char *text = r->findings.assumptions;
+    char *text = r->findings->assumptions;
     if (applies && !strstr(text, what)) {
-        sim_append(text, sizeof r->findings.assumptions, "%s is assumed to be %s; %s.\n", what,
+        sim_append(text, sizeof r->findings->assumptions, "%s is assumed to be %s; %s.\n", what,
                    units_format(value, unit).text, option);
     }
 }
@@ -128,7 +127,7 @@ static void find_cost(struct report *r, const struct change *change, const struc
 {
     const struct runbook_load *load = r->load;
     change_cost_init(&r->cost, change, before, &r->state, load);
-    r->findings.unfinished |= !r->cost.finishes;
+    r->findings->unfinished |= !r->cost.finishes;
     assume(r, r->cost.guesses_sizes && !load->knows_usual_bytes,
            load->sizes ? "The size of a partition that --log-dirs lacks"
                        : "The size of a partition",
@@ -223,8 +222,7 @@ static void add_step(const struct report *r, const struct runbook_step *step,
                      const struct runbook_result *result, bool no_quorum)
 {
     const struct cluster *c = &r->state;
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddItemToArray(cJSON_GetObjectItem(r->findings.json, "steps"), item);
+    cJSON *item = cluster_add_item(cJSON_GetObjectItem(r->findings->json, "steps"));
     cJSON_AddStringToObject(item, "step", step->text);
     cluster_add_names(item, "no_leader", c, result->offline);
     cluster_add_names(item, "no_writes", c, result->refusing);
@@ -240,18 +238,6 @@ static void add_step(const struct report *r, const struct runbook_step *step,
     }
 }
 
-static void print_change(const struct report *r, const struct runbook_step *step)
-{
-    if (moves(step)) {
-        change_cost_print(&r->cost, &r->state, r->all);
-    }
-    for (const char *line = step->change ? step->change->notes : ""; *line;) {
-        const size_t length = strcspn(line, "\n");
-        printf("    %.*s\n", (int)length, line);
-        line += length + (line[length] == '\n');
-    }
-}
-
 static void print_step(void *context, const struct runbook_step *step,
                        const struct runbook_result *result)
 {
@@ -259,17 +245,20 @@ static void print_step(void *context, const struct runbook_step *step,
     struct cluster *c = &r->state;
     const kafka_set concerned = cluster_concerned(c, step->action, step->brokers);
     const struct cluster_harm harm = predict_step(r, step, result);
-    if (step->change && !strstr(r->findings.assumptions, step->change->assumptions)) {
-        SIM_APPEND(r->findings.assumptions, "%s", step->change->assumptions);
+    if (step->change && !strstr(r->findings->assumptions, step->change->assumptions)) {
+        SIM_APPEND(r->findings->assumptions, "%s", step->change->assumptions);
     }
-    r->findings.loss |= result->lost > 0 || harm.lossy > 0;
-    r->findings.outage |= is_worse(c, result) || harm.no_quorum;
-    if (r->findings.json) {
+    r->findings->loss |= result->lost > 0 || harm.lossy > 0;
+    r->findings->outage |= is_worse(c, result) || harm.no_quorum;
+    if (r->findings->json) {
         add_step(r, step, result, harm.no_quorum);
         return;
     }
     print_row(c, step, result, count_of(c, r->gone) > 0);
-    print_change(r, step);
+    if (moves(step)) {
+        change_cost_print(&r->cost, c, r->all);
+    }
+    cluster_print_lines("", "    ", step->change ? step->change->notes : NULL);
     print_skipped(c, step, concerned);
     cluster_print_names(c,
                         step->action == CLUSTER_DESTROY
@@ -301,7 +290,7 @@ static bool print_table(const struct runbook *runbook, struct cluster *c,
     struct report *r = rehearsal->context;
     r->state = cluster_fork(c);
     r->gone = cluster_alloc(c->partition_count, sizeof *r->gone);
-    if (!r->findings.json) {
+    if (!r->findings->json) {
         printf("%-28s%10s %10s %13s %9s\n", "step", "no leader", "no writes", "records lost",
                "outage");
     }
@@ -316,13 +305,11 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
                   bool all, struct cluster_findings *findings)
 {
     const uint64_t rate = load->rate;
-    struct report report = {.findings = *findings, .load = load, .all = all};
+    struct report report = {.findings = findings, .load = load, .all = all};
     const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
     if (findings->json) {
         cJSON_AddArrayToObject(findings->json, "steps");
-        const bool good = print_table(runbook, c, &rehearsal);
-        *findings = report.findings;
-        return good;
+        return print_table(runbook, c, &rehearsal);
     }
     const uint64_t given = runbook_harm(runbook, c);
     printf("The load is %" PRIu64
@@ -338,7 +325,8 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
     if (!print_table(runbook, c, &rehearsal)) {
         return false;
     }
-    *findings = report.findings;
+    struct cluster_findings of_other_orders = {0};
+    report.findings = &of_other_orders;
     if (given == 0 && report.worse) {
         printf(
             "\nThe election rules alone do not predict this harm, so no other order is tried.\n");

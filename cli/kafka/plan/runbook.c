@@ -1,4 +1,3 @@
-#define _POSIX_C_SOURCE 200809L
 #include "cli/kafka/plan/change.h"
 
 #include <stdlib.h>
@@ -6,7 +5,6 @@
 
 #include "cli/kafka/import/survey.h"
 #include "nodes/kafka/metadata/placement.h"
-#include "sim/base/text.h"
 
 #define BLANKS RUNBOOK_BLANKS
 #define WORK_MAX 100000000 /* Of a search, in visits of a partition: a few seconds. */
@@ -104,13 +102,10 @@ bool change_read_brokers(struct change_reader *r, char *words, struct runbook_st
                                 word, c->brokers[0].id, c->brokers[0].zone);
         }
         if (!found) {
-            char ids[200] = "";
-            for (uint32_t i = 0; i < c->broker_count; i++) {
-                SIM_APPEND(ids, " %d", c->brokers[i].id);
-            }
             return cluster_fail(
-                c, line, "there is no broker \"%.80s\"; expected `zone NAME`, `all` or ids from:%s",
-                word, ids);
+                c, line,
+                "there is no broker \"%.80s\"; expected `zone NAME`, `all` or ids from: %.198s",
+                word, cluster_list_ids(c, cluster_all(c), " ").text);
         }
         for (kafka_set left = found & ~step->brokers; left; left &= left - 1) {
             step->order[kafka_set_size(step->brokers)] = (int8_t)__builtin_ctzll(left);

@@ -42,6 +42,13 @@ static cJSON *duration(uint64_t ns)
     return cJSON_CreateString(units_format(ns, UNITS_DURATION).text);
 }
 
+static cJSON *add_fault_at(struct builder *b, uint64_t at_ns)
+{
+    cJSON *fault = cluster_add_item(b->faults);
+    put(fault, "at", duration(at_ns));
+    return fault;
+}
+
 static const char *session_key(const struct cluster *c)
 {
     return c->zookeeper ? "zookeeper.session.timeout.ms" : "broker.session.timeout.ms";
@@ -71,10 +78,7 @@ static void add_producer(struct builder *b, const char *topic, uint64_t rate)
     cJSON_AddNumberToObject(config, "throughput", rate > 0 ? (double)rate : 1);
     cJSON_AddStringToObject(node, "start", "absent");
     cJSON_AddItemToArray(b->nodes, node);
-    cJSON *fault = cJSON_CreateObject();
-    put(fault, "at", duration(LOAD_NS));
-    cJSON_AddStringToObject(fault, "join", topic);
-    cJSON_AddItemToArray(b->faults, fault);
+    cJSON_AddStringToObject(add_fault_at(b, LOAD_NS), "join", topic);
 }
 
 static bool are_alike(const struct cluster_topic *a, const struct cluster_topic *b)
@@ -100,10 +104,12 @@ static void find_models(struct builder *b, const struct runbook *runbook)
     }
 }
 
-/* Write the setting "topics" for the predicted state. At the start, also write
+/* The setting "topics" for the predicted state, to be freed. At the start, also write
  * "imported.lagging.replicas" and add the producers; later, `lagging` is NULL. */
-static void merge_topics(struct builder *b, FILE *text, FILE *lagging)
+static char *merge_topics(struct builder *b, FILE *lagging)
 {
+    struct cluster_text topics;
+    FILE *text = cluster_text_begin(&topics);
     const struct cluster *c = &b->state;
     const uint64_t rate = b->stage->rate;
     for (uint32_t t = 0, count = 0; t < c->topic_count; t++) {
@@ -134,6 +140,7 @@ static void merge_topics(struct builder *b, FILE *text, FILE *lagging)
                          (rate * (count - first) + c->partition_count / 2) / c->partition_count);
         }
     }
+    return cluster_text_end(&topics);
 }
 
 /* Brokers that the runbook adds exist from the start, and are stopped until their step. */
@@ -163,8 +170,10 @@ static void add_new_brokers(const struct builder *b, cJSON *group, cJSON *topolo
 }
 
 /* The brokers become the first group; the groups that they name follow. */
-static void add_servers(struct builder *b, const char *topics, const char *lagging)
+static void add_nodes(struct builder *b)
 {
+    struct cluster_text text;
+    char *topics = merge_topics(b, cluster_text_begin(&text)), *lagging = cluster_text_end(&text);
     const struct cluster *c = b->cluster;
     const struct sim_plan *plan = &c->scenario->plan;
     const cJSON *given = cJSON_GetObjectItem(c->scenario->tree, "nodes");
@@ -173,44 +182,19 @@ static void add_servers(struct builder *b, const char *topics, const char *laggi
             continue;
         }
         cJSON *node = cJSON_Duplicate(cJSON_GetArrayItem(given, (int)g), true);
-        cJSON_DeleteItemFromObject(cJSON_GetObjectItem(node, "config"), "topics");
-        cJSON_DeleteItemFromObject(cJSON_GetObjectItem(node, "config"),
-                                   "imported.lagging.replicas");
+        cJSON *config = cJSON_GetObjectItem(node, "config");
+        const bool is_first = g == c->broker_group;
+        put(config, "imported.lagging.replicas",
+            is_first && *lagging ? cJSON_CreateString(lagging) : NULL);
+        put(config, "topics", is_first ? cJSON_CreateString(topics) : NULL);
         cJSON_DeleteItemFromObject(node, "start");
-        if (g == c->broker_group) {
-            put(cJSON_GetObjectItem(node, "config"), "imported.lagging.replicas",
-                *lagging ? cJSON_CreateString(lagging) : NULL);
-            put(cJSON_GetObjectItem(node, "config"), "topics", cJSON_CreateString(topics));
-            cJSON_InsertItemInArray(b->nodes, 0, node);
-        } else {
-            cJSON_AddItemToArray(b->nodes, node);
-        }
+        cJSON_InsertItemInArray(b->nodes, is_first ? 0 : cJSON_GetArraySize(b->nodes), node);
     }
-}
-
-static void add_nodes(struct builder *b)
-{
-    char *topics, *lagging;
-    size_t topics_size, lagging_size;
-    FILE *topics_stream = cluster_text(&topics, &topics_size);
-    FILE *lagging_stream = cluster_text(&lagging, &lagging_size);
-    merge_topics(b, topics_stream, lagging_stream);
-    (void)fclose(topics_stream);
-    (void)fclose(lagging_stream);
-    add_servers(b, topics, lagging);
     free(topics);
     free(lagging);
 }
 
 /* ---- Faults -------------------------------------------------------------------------------- */
-
-static cJSON *add_fault_at(struct builder *b, uint64_t at_ns)
-{
-    cJSON *fault = cJSON_CreateObject();
-    put(fault, "at", duration(at_ns));
-    cJSON_AddItemToArray(b->faults, fault);
-    return fault;
-}
 
 static void add_fault(struct builder *b, uint64_t at_ns, enum cluster_action action, uint32_t place)
 {
@@ -283,11 +267,7 @@ static void add_change(struct builder *b, uint32_t step, const struct change *ch
     const uint64_t wait_ns = election_wait_ns(b, change);
     change_apply(&b->state, change);
     if (change->topics || change->move_count > 0) {
-        char *topics;
-        size_t size;
-        FILE *stream = cluster_text(&topics, &size);
-        merge_topics(b, stream, NULL);
-        (void)fclose(stream);
+        char *topics = merge_topics(b, NULL);
         cJSON_AddStringToObject(settings, "topics", topics);
         free(topics);
     }

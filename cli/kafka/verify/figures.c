@@ -4,6 +4,7 @@
 #include "cli/kafka/verify/tally.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/metadata/topics.h"
+#include "sim/consistency/base/scratch.h"
 
 #define TIME_BITS 54
 #define TIME_MASK ((UINT64_C(1) << TIME_BITS) - 1)
@@ -37,9 +38,9 @@ struct partition {
 struct share { /* A partition, as a group of consumers reads it. */
     uint64_t read_ns;
     uint64_t *polls_ns; /* The times of all polls. */
-    size_t poll_count, poll_capacity;
+    uint32_t poll_count;
     uint8_t *done; /* By offset. */
-    size_t done_count;
+    uint32_t done_count;
 };
 
 struct group {
@@ -51,7 +52,7 @@ struct group {
 
 struct node {
     struct record *records; /* In the order of their values. */
-    size_t count, capacity;
+    uint32_t count;
     uint64_t open;
     bool blocks; /* It is ending a transaction. Its next record counts as open. */
     uint64_t down_ns;
@@ -111,37 +112,29 @@ static void raise_figure(struct verify_tally *t, uint32_t group, enum verify_fig
     *own = *own == SIM_UNMEASURED || value > *own ? value : *own;
 }
 
-static void *grow(void *old, size_t count, size_t capacity, size_t element_bytes)
-{
-    void *larger = cluster_alloc(capacity, element_bytes);
-    if (count > 0) {
-        memcpy(larger, old, count * element_bytes);
-    }
-    free(old);
-    return larger;
-}
-
 /* ---- Producers ------------------------------------------------------------------------------ */
+
+static void begin_wait(struct verify_tally *t, const struct event *e)
+{
+    struct group *g = &t->groups[e->group];
+    t->nodes[e->node].open++;
+    g->open++;
+    g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
+}
 
 static void take_send(struct verify_tally *t, const struct event *e)
 {
     struct node *n = &t->nodes[e->node];
-    struct group *g = &t->groups[e->group];
     uint64_t *aborted = &t->run->figures[e->group][VERIFY_ABORTED];
     if (*aborted != SIM_UNMEASURED && n->sent_ns > 0 && n->sent_ns <= n->down_ns) {
         ++*aborted; /* Its restart has ended the transaction that it left open. */
     }
     n->sent_ns = e->now_ns;
-    if (n->count == n->capacity) {
-        n->capacity = 2 * n->capacity + 1024;
-        n->records = grow(n->records, n->count, n->capacity, sizeof *n->records);
-    }
-    n->records[n->count++] = (struct record){.value = number_of(e, 1),
-                                             .topic = verify_topic(t->v, e->words[2]),
-                                             .partition = SIM_NOBODY};
-    n->open++;
-    g->open++;
-    g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
+    struct record *r = cluster_append(&n->records, &n->count, sizeof *r);
+    *r = (struct record){.value = number_of(e, 1),
+                         .topic = verify_topic(t->v, e->words[2]),
+                         .partition = SIM_NOBODY};
+    begin_wait(t, e);
 }
 
 /* NULL unless the record was waiting. */
@@ -202,11 +195,8 @@ static void take_retry(struct verify_tally *t, const struct event *e)
 
 static void take_block(struct verify_tally *t, const struct event *e)
 {
-    struct group *g = &t->groups[e->group];
     t->nodes[e->node].blocks = true;
-    t->nodes[e->node].open++;
-    g->open++;
-    g->waiting_ns = g->waiting_ns == SIM_NEVER ? e->now_ns : g->waiting_ns;
+    begin_wait(t, e);
 }
 
 static void take_transaction(struct verify_tally *t, const struct event *e)
@@ -233,11 +223,7 @@ static void take_poll(struct verify_tally *t, const struct event *e)
         raise_figure(t, e->group, VERIFY_READ_GAP,
                      s->read_ns && since_ns < e->now_ns ? e->now_ns - since_ns : 0);
         s->read_ns = e->now_ns;
-        if (s->poll_count == s->poll_capacity) {
-            s->poll_capacity = 2 * s->poll_capacity + 64;
-            s->polls_ns = grow(s->polls_ns, s->poll_count, s->poll_capacity, sizeof *s->polls_ns);
-        }
-        s->polls_ns[s->poll_count++] = e->now_ns;
+        *(uint64_t *)cluster_append(&s->polls_ns, &s->poll_count, sizeof *s->polls_ns) = e->now_ns;
     }
 }
 
@@ -249,9 +235,8 @@ static void take_processing(struct verify_tally *t, const struct event *e)
         return;
     }
     struct share *s = &t->groups[e->group].shares[partition];
-    if (end > s->done_count) {
-        s->done = grow(s->done, s->done_count, 2 * end, 1);
-        s->done_count = 2 * end;
+    while (s->done_count < end) {
+        (void)cluster_append(&s->done, &s->done_count, 1);
     }
     for (uint64_t offset = first; offset < end; offset++) {
         t->run->figures[e->group][s->done[offset] ? VERIFY_DONE_AGAIN : VERIFY_PROCESSED]++;
@@ -481,20 +466,6 @@ static bool reads(const struct sim_plan *plan, uint32_t group, const struct kafk
     return false;
 }
 
-static size_t polls_until(const struct share *s, uint64_t at_ns)
-{
-    size_t low = 0;
-    for (size_t high = s->poll_count; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        if (s->polls_ns[middle] <= at_ns) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
-
 /* Consumers wait from a record's send() to the next poll of its partition, or to the end, even if
  * the record never arrives. The wait for the first poll is the start-up. */
 static void judge_wait(struct verify_tally *t, const struct record *r)
@@ -505,7 +476,7 @@ static void judge_wait(struct verify_tally *t, const struct record *r)
     const uint32_t partition = known ? r->partition : likely_partition(t, r->topic);
     for (uint32_t g = 0; g < plan->group_count && sent_ns < plan->duration_ns; g++) {
         const struct share *s = &t->groups[g].shares[partition];
-        const size_t before = polls_until(s, sent_ns);
+        const size_t before = sim_count_below64(s->polls_ns, s->poll_count, sent_ns + 1);
         if (before == s->poll_count && reads(plan, g, r->topic)) {
             raise_figure(t, g, VERIFY_READ_GAP, plan->duration_ns - sent_ns);
         } else if (known && before > 0 && before < s->poll_count) {

@@ -66,18 +66,6 @@ const struct kafka_topic *verify_topic(const struct verify *v, const char *name)
     return NULL;
 }
 
-/* Append the elements of `all` from `known` up to `count`. */
-static void *extend(void *own, const void *all, size_t known, size_t count, size_t element_bytes)
-{
-    uint8_t *longer = cluster_alloc(count, element_bytes);
-    memcpy(longer, all, count * element_bytes);
-    if (known > 0) {
-        memcpy(longer, own, known * element_bytes);
-    }
-    free(own);
-    return longer;
-}
-
 static void look_for_topics(struct verify *v, const struct sim_world *world)
 {
     const struct sim_plan_group *group = &v->plan->groups[v->controllers];
@@ -88,13 +76,16 @@ static void look_for_topics(struct verify *v, const struct sim_world *world)
             continue;
         }
         const struct kafka_topic *last = &image->topics[image->topic_count - 1];
-        if (last->first + last->partitions == image->partition_count) {
-            v->topics = extend(v->topics, image->topics, v->topic_count, image->topic_count,
-                               sizeof *v->topics);
-            v->partitions = extend(v->partitions, image->partitions, v->partition_count,
-                                   image->partition_count, sizeof *v->partitions);
-            v->topic_count = image->topic_count;
-            v->partition_count = image->partition_count;
+        if (last->first + last->partitions != image->partition_count) {
+            continue;
+        }
+        for (uint32_t t = v->topic_count; t < image->topic_count; t++) {
+            memcpy(cluster_append(&v->topics, &v->topic_count, sizeof *v->topics),
+                   &image->topics[t], sizeof *v->topics);
+        }
+        for (uint32_t p = v->partition_count; p < image->partition_count; p++) {
+            memcpy(cluster_append(&v->partitions, &v->partition_count, sizeof *v->partitions),
+                   &image->partitions[p], sizeof *v->partitions);
         }
     }
 }

@@ -262,14 +262,9 @@ char *verify_properties(const struct verify *v, uint32_t node)
     static const char *const roles[VERIFY_ROLES] = {"controller", "broker", "producer", "consumer"};
     const struct sim_plan_node *own = &v->plan->nodes[node];
     const enum verify_role role = verify_role(own);
-    char *text;
-    size_t size_bytes;
-    const struct writer w = {v,
-                             v->plan,
-                             own,
-                             node,
-                             node - v->plan->groups[own->group].first_node,
-                             cluster_text(&text, &size_bytes)};
+    const uint32_t place = node - v->plan->groups[own->group].first_node;
+    struct cluster_text text;
+    const struct writer w = {v, v->plan, own, node, place, cluster_text_begin(&text)};
     assert(role < VERIFY_ROLES);
     (void)fprintf(w.out, "fallacy.role=%s\n", roles[role]);
     if (role == VERIFY_CONTROLLER || role == VERIFY_BROKER) {
@@ -277,6 +272,5 @@ char *verify_properties(const struct verify *v, uint32_t node)
     } else {
         put_client(&w);
     }
-    (void)fclose(w.out);
-    return text;
+    return cluster_text_end(&text);
 }

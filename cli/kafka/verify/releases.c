@@ -53,10 +53,10 @@ static bool find(const char *product, const char *wanted, char version[64])
 /* The folder's name changes with Java, the release and the sources. */
 static void name_folder(struct verify *v, const struct stat *java)
 {
-    char pattern[PATH_MAX + 32], digest[SHA256_TEXT_BYTES], *all;
-    size_t size_bytes;
+    char pattern[PATH_MAX + 32], digest[SHA256_TEXT_BYTES];
+    struct cluster_text all;
     glob_t found = {0};
-    FILE *stream = cluster_text(&all, &size_bytes);
+    FILE *stream = cluster_text_begin(&all);
     (void)fprintf(stream, "%lld %lld", (long long)java->st_size, (long long)java->st_mtime);
     (void)snprintf(pattern, sizeof pattern, "%s/" SOURCES "/*", cache_products_folder());
     (void)glob(pattern, 0, NULL, &found);
@@ -68,9 +68,9 @@ static void name_folder(struct verify *v, const struct stat *java)
         free(text);
     }
     globfree(&found);
-    (void)fclose(stream);
-    sha256_text(all, size_bytes, digest);
-    free(all);
+    char *bytes = cluster_text_end(&all);
+    sha256_text(bytes, all.size_bytes, digest);
+    free(bytes);
     char cache[PATH_MAX];
     (void)snprintf(v->prepared, sizeof v->prepared, "%.3900s/kafka/.verify-%s-%.12s",
                    realpath(cache_folder(), cache) ? cache : cache_folder(), v->version, digest);
@@ -78,16 +78,23 @@ static void name_folder(struct verify *v, const struct stat *java)
 
 static cJSON *add_group(cJSON *nodes, const char *name, const char *product, const char *version)
 {
-    cJSON *group = cJSON_CreateObject();
+    cJSON *group = cluster_add_item(nodes);
     char path[PATH_MAX + 32];
     (void)snprintf(path, sizeof path, "%s/%s", cache_products_folder(), product);
-    (void)cJSON_AddItemToArray(nodes, group);
     (void)cJSON_AddStringToObject(group, "kind", "server");
     (void)cJSON_AddStringToObject(group, "name", name);
     cJSON *config = cJSON_AddObjectToObject(group, "config");
     (void)cJSON_AddStringToObject(config, "product", path);
     (void)cJSON_AddStringToObject(config, "version", version);
     return config;
+}
+
+char *verify_java_arguments(const struct verify *v, const char *more)
+{
+    struct cluster_text text;
+    shell_put_word(v->prepared, cluster_text_begin(&text));
+    (void)fprintf(text.stream, " %s", more);
+    return cluster_text_end(&text);
 }
 
 /* The scenario that fills the folder. It also gives the kinds of all real nodes. */
@@ -97,12 +104,7 @@ static bool load_templates(struct verify *v)
                               "\"checks\": [], \"nodes\": []}");
     cJSON *nodes = cJSON_GetObjectItem(tree, "nodes");
     cJSON *config = add_group(nodes, "java", SOURCES, v->version);
-    char *arguments;
-    size_t size_bytes;
-    FILE *stream = cluster_text(&arguments, &size_bytes);
-    shell_put_word(v->prepared, stream);
-    (void)fputs(" train", stream);
-    (void)fclose(stream);
+    char *arguments = verify_java_arguments(v, "train");
     (void)cJSON_AddStringToObject(config, "arguments", arguments);
     (void)cJSON_AddStringToObject(config, "open_folders", v->prepared);
     free(arguments);

@@ -127,8 +127,7 @@ static void compare_figure(struct comparison *c, uint32_t group, uint32_t figure
         c->within_spread |= !agrees && model.count > 0 && real.median >= model.sorted[0] &&
                             real.median <= model.sorted[model.count - 1];
         if (c->rows) {
-            cJSON *row = cJSON_CreateObject();
-            (void)cJSON_AddItemToArray(c->rows, row);
+            cJSON *row = cluster_add_item(c->rows);
             result_json_text(row, "name", name);
             result_json_text(row, "unit", info->is_time ? "ns" : "count");
             add_sample(row, "model", &model);
@@ -181,8 +180,7 @@ static void compare_errors(struct comparison *c)
         const bool agrees = (2 * model > c->model->count) == (2 * real > c->real->count);
         c->within_spread |= !agrees && model > 0 && model < c->model->count;
         if (c->rows) {
-            cJSON *row = cJSON_CreateObject();
-            (void)cJSON_AddItemToArray(c->rows, row);
+            cJSON *row = cluster_add_item(c->rows);
             result_json_text(row, "name", all.errors[e]);
             result_json_u64(row, "model_runs", model);
             result_json_u64(row, "kafka_runs", real);

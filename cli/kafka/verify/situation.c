@@ -1,10 +1,11 @@
 /* One run of Kafka is one draw of each race. So the model is put into the same situation, by
  * changes of the scenario in the form of --set. */
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 
 #include "cli/kafka/verify/verify.h"
+
+#define CONFIG "nodes[%u].config."
 
 struct sim_value verify_drawn(const struct verify *v, const char *name)
 {
@@ -16,22 +17,6 @@ struct sim_value verify_drawn(const struct verify *v, const char *name)
     return (struct sim_value){ns, ns};
 }
 
-static void add(struct option_list *sets, uint32_t group, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-static void add(struct option_list *sets, uint32_t group, const char *format, ...)
-{
-    char *text;
-    size_t size_bytes;
-    FILE *stream = cluster_text(&text, &size_bytes);
-    va_list arguments;
-    va_start(arguments, format);
-    (void)fprintf(stream, "nodes[%u].config.", group);
-    (void)vfprintf(stream, format, arguments);
-    va_end(arguments);
-    (void)fclose(stream);
-    sets->items[sets->count++] = text;
-}
-
 /* Brokers and controllers share their settings, so both get the tasks of both. */
 static bool shares_settings(const struct verify *v, uint32_t group, uint32_t other)
 {
@@ -41,9 +26,8 @@ static bool shares_settings(const struct verify *v, uint32_t group, uint32_t oth
 static void add_phases(struct option_list *sets, const struct verify *v,
                        const struct verify_run *run, uint32_t group)
 {
-    char *text;
-    size_t size_bytes;
-    FILE *stream = cluster_text(&text, &size_bytes);
+    struct cluster_text text;
+    FILE *stream = cluster_text_begin(&text);
     const char *comma = "";
     for (uint32_t task = 0; task < KAFKA_TASKS; task++) {
         for (uint32_t g = 0; g < v->plan->group_count; g++) {
@@ -60,11 +44,10 @@ static void add_phases(struct option_list *sets, const struct verify *v,
             }
         }
     }
-    (void)fclose(stream);
-    if (size_bytes > 0) {
-        add(sets, group, "phases=%s", text);
+    if (*cluster_text_end(&text)) {
+        sets->items[sets->count++] = cluster_format(CONFIG "phases=%s", group, text.bytes);
     }
-    free(text);
+    free(text.bytes);
 }
 
 void verify_situation(const struct verify *v, struct verify_run *run)
@@ -79,10 +62,11 @@ void verify_situation(const struct verify *v, struct verify_run *run)
     struct option_list *sets = &run->situation;
     sets->items = (const char **)cluster_alloc(v->plan->group_count + times, sizeof(char *));
     for (size_t i = 0; i < sizeof drawn / sizeof *drawn; i++) {
-        add(sets, v->brokers, "%s=%" PRId64 "us", drawn[i], verify_drawn(v, drawn[i]).low / 1000);
+        sets->items[sets->count++] = cluster_format(CONFIG "%s=%" PRId64 "us", v->brokers, drawn[i],
+                                                    verify_drawn(v, drawn[i]).low / 1000);
     }
     for (size_t i = 0; i < sizeof fixed / sizeof *fixed; i++) {
-        add(sets, v->brokers, "%s", fixed[i]);
+        sets->items[sets->count++] = cluster_format(CONFIG "%s", v->brokers, fixed[i]);
     }
     for (uint32_t g = 0; g < v->plan->group_count; g++) {
         if (g != v->controllers) {

@@ -2,7 +2,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "cli/common/shell_word.h"
 #include "cli/kafka/verify/verify.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/server/product.h"
@@ -17,19 +16,6 @@ static struct sim_value add_text(struct sim_plan *plan, char *text)
     plan->texts[plan->text_count] = text;
     plan->text_count++;
     return (struct sim_value){plan->text_count - 1, plan->text_count - 1};
-}
-
-static char *java_arguments(const struct verify *v, const struct sim_plan_node *model)
-{
-    char *text;
-    size_t size_bytes;
-    FILE *stream = cluster_text(&text, &size_bytes);
-    const int64_t buffer_bytes = kafka_value(model, "buffer.memory");
-    shell_put_word(v->prepared, stream);
-    (void)fprintf(stream, " -Xmx%" PRId64 "m",
-                  HEAP_MIB + (buffer_bytes > 0 ? buffer_bytes >> 20 : 0));
-    (void)fclose(stream);
-    return text;
 }
 
 static void translate_node(const struct verify *v, struct sim_plan *real, uint32_t number)
@@ -47,7 +33,11 @@ static void translate_node(const struct verify *v, struct sim_plan *real, uint32
         node->settings[SERVER_KILL_TIME] = verify_drawn(v, "jvm.kill.time");
     }
     if (java) {
-        node->settings[SERVER_ARGUMENTS] = add_text(real, java_arguments(v, model));
+        const int64_t buffer_bytes = kafka_value(model, "buffer.memory");
+        char heap[32];
+        (void)snprintf(heap, sizeof heap, "-Xmx%" PRId64 "m",
+                       HEAP_MIB + (buffer_bytes > 0 ? buffer_bytes >> 20 : 0));
+        node->settings[SERVER_ARGUMENTS] = add_text(real, verify_java_arguments(v, heap));
     }
 }
 

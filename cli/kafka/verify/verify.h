@@ -107,6 +107,8 @@ const struct kafka_topic *verify_topic(const struct verify *v, const char *name)
 /* releases.c: find Java and the releases, and compile the nodes unless the cache has them. `wanted`
  * is a release of Kafka, or NULL for that of the scenario. False after an error. */
 bool verify_prepare(struct verify *v, const char *wanted);
+/* The arguments of a Java node, to be freed: the folder of the compiled nodes, and `more`. */
+char *verify_java_arguments(const struct verify *v, const char *more);
 
 /* properties.c: the text of a node's node.properties, to be freed. */
 char *verify_properties(const struct verify *v, uint32_t node);
