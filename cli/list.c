@@ -252,16 +252,12 @@ static void list_kind(struct listing *listing, const struct sim_node_kind *kind)
             put_row(listing, kind->protocols[i]->messages[m], kind->protocols[i]->name);
         }
     }
-    if (kind->commands) {
-        listing->head = "Commands (in a fault's \"command\")";
-        for (size_t i = 0; kind->commands[i]; i++) {
-            put_row(listing, kind->commands[i],
-                    kind->command_summaries ? kind->command_summaries[i] : "");
-        }
+    listing->head = "Commands (in a fault's \"command\")";
+    for (size_t i = 0; kind->commands && kind->commands[i]; i++) {
+        put_row(listing, kind->commands[i],
+                kind->command_summaries ? kind->command_summaries[i] : "");
     }
-    if (kind->bug_count) {
-        listing->head = "Planted bugs (in a group's \"bugs\")";
-    }
+    listing->head = "Planted bugs (in a group's \"bugs\")";
     for (uint32_t i = 0; i < kind->bug_count; i++) {
         put_row(listing, kind->bugs[i].name, kind->bugs[i].summary);
     }
@@ -312,24 +308,21 @@ static void put_bug(struct listing *listing, const struct sim_node_kind *kind,
     result_json_text(row, "scenario", scripted ? file : NULL);
 }
 
-static int list_bugs(struct listing *listing)
+static void list_bugs(struct listing *listing)
 {
     size_t count;
     const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
     for (size_t i = 0; i < count; i++) {
-        if (kinds[i]->bug_count > 0) {
-            listing->head = kinds[i]->name;
-        }
+        listing->head = kinds[i]->name;
         for (uint32_t b = 0; b < kinds[i]->bug_count; b++) {
             put_bug(listing, kinds[i], &kinds[i]->bugs[b]);
         }
     }
-    return EXIT_MET;
 }
 
 /* ---- Faults and checks ---------------------------------------------------------------------- */
 
-static int list_faults(struct listing *listing)
+static void list_faults(struct listing *listing)
 {
     listing->head = "Faults (in \"faults\")";
     const char *summary;
@@ -340,7 +333,6 @@ static int list_faults(struct listing *listing)
     for (uint32_t f = 0; f < SIM_SWARM_FAMILY_COUNT; f++) {
         put_row(listing, sim_swarm_family_name(f), sim_swarm_infos[f].summary);
     }
-    return EXIT_MET;
 }
 
 /* The knobs of a table, those within objects as "OBJECT.KNOB". */
@@ -368,7 +360,7 @@ static void put_knobs(struct listing *listing, const char *prefix, const struct 
     }
 }
 
-static int list_knobs(struct listing *listing)
+static void list_knobs(struct listing *listing)
 {
     listing->head = "Links (in \"topology\" and a fault's \"link\")";
     put_knobs(listing, "", sim_link_table);
@@ -376,23 +368,29 @@ static int list_knobs(struct listing *listing)
     put_knobs(listing, "", sim_host_table);
     listing->head = "Clients (in \"clients\")";
     put_knobs(listing, "", sim_client_table);
-    return EXIT_MET;
 }
 
-static int list_checks(struct listing *listing)
+/* A section for each node kind that has rows. */
+static void list_by_kind(struct listing *listing,
+                         void (*list)(struct listing *, const struct sim_node_kind *))
+{
+    size_t count;
+    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
+    for (size_t i = 0; i < count; i++) {
+        char head[128];
+        (void)snprintf(head, sizeof head, "Node kind %s", kinds[i]->name);
+        listing->head = head;
+        list(listing, kinds[i]);
+        listing->head = NULL;
+    }
+}
+
+static void list_checks(struct listing *listing)
 {
     for (uint32_t c = 0; c < SIM_CHECK_COUNT; c++) {
         put_row(listing, sim_check_infos[c].name, sim_check_infos[c].summary);
     }
-    size_t count;
-    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
-    for (size_t i = 0; i < count; i++) {
-        char head[64];
-        (void)snprintf(head, sizeof head, "Node kind %s", kinds[i]->name);
-        listing->head = kinds[i]->check_count > 0 ? head : listing->head;
-        list_own_checks(listing, kinds[i]);
-    }
-    return EXIT_MET;
+    list_by_kind(listing, list_own_checks);
 }
 
 static void put_measure(struct listing *listing, const char *name,
@@ -428,10 +426,7 @@ static void put_metrics(struct listing *listing, bool of_service)
 static void put_figures(struct listing *listing, const struct sim_node_kind *kind)
 {
     const struct sim_figure *f;
-    char head[128];
     char recorded[128];
-    (void)snprintf(head, sizeof head, "Node kind %s", kind->name);
-    listing->head = head;
     for (uint32_t i = 0; (f = sim_kind_figure(kind, i)); i++) {
         (void)snprintf(recorded, sizeof recorded, "%s%s", f->name,
                        f->is_time    ? "_ns"
@@ -440,42 +435,28 @@ static void put_figures(struct listing *listing, const struct sim_node_kind *kin
         put_measure(listing, f->name,
                     &(struct sim_metric_info){recorded, f->summary, sim_figure_unit(f)});
     }
-    listing->head = NULL;
 }
 
-static int list_measures(struct listing *listing)
+static void list_measures(struct listing *listing)
 {
-    size_t count;
-    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
     listing->head = "For the whole run";
     put_metrics(listing, false);
     listing->head = "For the whole run, and for each group, zone and workload: GROUP.acked, "
                     "zone:ZONE.acked, workload:NAME.acked";
     put_metrics(listing, true);
-    for (size_t i = 0; i < count; i++) {
-        put_figures(listing, kinds[i]);
-    }
-    return EXIT_MET;
+    list_by_kind(listing, put_figures);
 }
 
-static int list_operations(struct listing *listing)
+static void list_operations(struct listing *listing)
 {
     for (uint32_t f = 0; f < SIM_FUNCTION_COUNT; f++) {
         put_operation(listing, &sim_operation_types[f]);
     }
-    size_t count;
-    const struct sim_node_kind *const *kinds = server_kinds_with_extensions(&count);
-    for (size_t i = 0; i < count; i++) {
-        char head[64];
-        (void)snprintf(head, sizeof head, "Node kind %s", kinds[i]->name);
-        listing->head = kinds[i]->operation_count > 0 ? head : listing->head;
-        list_own_operations(listing, kinds[i]);
-    }
-    return EXIT_MET;
+    list_by_kind(listing, list_own_operations);
 }
 
 /* Strongest first, those of objects before those of transactions. */
-static int list_models(struct listing *listing)
+static void list_models(struct listing *listing)
 {
     for (size_t m = 0; m < sim_model_count; m++) {
         const struct sim_model *model = &sim_models[m];
@@ -499,10 +480,9 @@ static int list_models(struct listing *listing)
                                                       : " For txn");
         put_row(listing, name, words);
     }
-    return EXIT_MET;
 }
 
-typedef int (*list_fn)(struct listing *listing);
+typedef void (*list_fn)(struct listing *listing);
 
 /* Not for `list nodes` and `list scenarios`, which use the second word differently. */
 static list_fn find_list(const char *name)
@@ -527,9 +507,9 @@ static int list_rows(struct listing *listing, list_fn list, const char *what, co
 {
     listing->only = only;
     listing->suggestion.word = only;
-    const int code = list(listing);
+    list(listing);
     if (!only || listing->found) {
-        return code;
+        return EXIT_MET;
     }
     errors_add("there is no '%s' among the %s%s\nSee: %s list %s", only, what,
                suggest_text(&listing->suggestion, "").text, shell_program(), what);

@@ -127,10 +127,9 @@ static bool add_scenario_axes(const struct scenario *scenario, struct scenario_a
 static bool has_effect(const struct scenario_axis *axes, uint32_t axis)
 {
     const char *path = axes[axis].path;
-    const char *problem = strcmp(path, "seed") == 0 ? "is set by --seeds" : NULL;
-    for (uint32_t i = 0; i < axis; i++) {
-        problem = strcmp(axes[i].path, path) == 0 ? "is varied twice" : problem;
-    }
+    const char *problem = is_varied(axes, axis, path) ? "is varied twice"
+                          : strcmp(path, "seed") == 0 ? "is set by --seeds"
+                                                      : NULL;
     return !problem || errors_add("%s %s", path, problem);
 }
 
