@@ -257,7 +257,7 @@ void evidence_gaps_of_run(const struct scenario *scenario, const struct sim_worl
     if (sim_world_ended_early(world)) {
         return; /* It has no all-clear, and the cause of its end explains what it lacks. */
     }
-    uint8_t *evidence = malloc(evidence_bytes(&scenario->plan));
+    uint8_t *evidence = calloc(evidence_bytes(&scenario->plan), 1);
     if (!evidence) {
         gaps_add(gaps, GAP_NOTHING_TESTED, "there was no memory to examine the run");
         return;
