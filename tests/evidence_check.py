@@ -85,7 +85,9 @@ def test_no_check_was_tested():
     judged(raft(checks=[]), ("nothing_tested", "no check was on"), code=0)
 
 
-def test_crash_free_is_evidence_only_if_it_is_the_only_check():
+def test_crash_free_is_evidence_only_if_no_other_check_is_named():
+    idle = raft(nodes=[{"kind": "echo", "name": "n"}], clients=None, checks=None)
+    judged(idle, ("nothing_tested", "other than crash_free"), code=0)
     judged(raft(checks=["crash_free"]), code=0)
     judged(raft(checks=["crash_free", "snapshot_safety"]), ("nothing_tested", "no check was tested"), code=1)
 

@@ -189,10 +189,7 @@ Test(maelstrom, a_counter_that_is_right_in_passing_is_wrong)
 
 Test(maelstrom, polls_and_commits_stay_within_the_log)
 {
-    EXPECT_EXIT(0,
-                PLAIN_ONE("{\"poll\": 1, \"commit_offsets\": 1}",
-                          "kafka") "--set 'checks=[\"crash_free\"]'",
-                " ok (");
+    EXPECT_EXIT(0, PLAIN_ONE("{\"poll\": 1, \"commit_offsets\": 1}", "kafka"), " ok (");
 }
 
 Test(maelstrom, operations_wait_until_the_program_has_started)

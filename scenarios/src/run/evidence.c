@@ -19,24 +19,42 @@ size_t evidence_bytes(const struct sim_plan *plan)
     return faults_at(plan) + plan->fault_count + plan->fate_count + (plan->swarm_count > 0);
 }
 
+enum tested { SOME_CHECK, ONLY_SURVIVAL, NO_CHECK };
+
+/* Any run tests that its nodes survive. That may be all that a program with assertions asks. It is
+ * not enough for a real server, or if the scenario names another check. */
+static enum tested what_was_tested(const struct sim_plan *plan, const struct sim_world *world)
+{
+    bool survived = false;
+    bool asks_more = false;
+    bool asks_survival = false;
+    for (uint32_t i = 0; i < plan->check_count; i++) {
+        const struct sim_plan_check *c = &plan->checks[i];
+        const bool tested = sim_world_check(world, c->group, c->check)->verdict != SIM_VACUOUS;
+        if (c->check == SIM_CHECK_CRASH_FREE || c->check == SIM_CHECK_MESSAGE_STORM) {
+            survived |= tested;
+            asks_survival |= !c->by_default;
+        } else if (tested) {
+            return SOME_CHECK;
+        } else {
+            asks_more |=
+                !c->by_default || plan->nodes[plan->groups[c->group].first_node].kind->product;
+        }
+    }
+    return !survived || asks_more ? NO_CHECK : asks_survival ? SOME_CHECK : ONLY_SURVIVAL;
+}
+
 void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world, uint8_t *evidence)
 {
     const struct sim_plan *own = sim_world_plan(world);
-    bool tested = false;
-    bool crash_tested = false;
-    bool has_others = false;
     bool demonstrated = false;
     for (uint32_t i = 0; i < own->check_count; i++) {
         const struct sim_plan_check *c = &own->checks[i];
-        const bool crash = c->check == SIM_CHECK_CRASH_FREE;
-        has_others |= !crash;
         const uint32_t verdict = sim_world_check(world, c->group, c->check)->verdict;
-        *(crash ? &crash_tested : &tested) |= verdict != SIM_VACUOUS;
         demonstrated |= (outcome_expects_finding(c) && outcome_is_finding(verdict)) ||
                         (c->expected == SIM_UNAVAILABLE && verdict == SIM_UNAVAILABLE);
     }
-    /* Any run tests crash_free, so it is evidence only if nothing else was asked. */
-    *evidence++ = !(has_others ? tested : crash_tested);
+    *evidence++ = what_was_tested(own, world);
     *evidence++ = !demonstrated;
     for (uint32_t i = 0; i < 2 * plan->group_count; i++) {
         *evidence++ = (uint8_t)sim_world_answers(world, i / 2, i % 2);
@@ -232,7 +250,10 @@ void evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, boo
     const struct sim_plan *plan = &scenario->plan;
     const struct judged j = {scenario, many ? " in any run" : "", many,
                              !evidence[1] || plan->check_count == 0, gaps};
-    if (evidence[0]) {
+    if (evidence[0] == ONLY_SURVIVAL) {
+        gaps_note(gaps, true, GAP_NOTHING_TESTED,
+                  "any check other than crash_free and message_storm");
+    } else if (evidence[0] == NO_CHECK) {
         gaps_note(gaps, j.accepts_all, GAP_NOTHING_TESTED, "no check was %s%s",
                   plan->check_count ? "tested" : "on", j.runs);
     }
