@@ -181,6 +181,24 @@ def test_a_fault_that_changes_nothing_has_no_effect():
         judged(raft(faults=[{"at": "1s", **effective}], **keys), code=0)
 
 
+def test_an_administrator_may_restate_a_setting():
+    change = {"by": "a", "of": "n", "set": {"pre_vote": False, "heartbeat_interval": "10ms"}}
+    judged(raft(faults=[{"at": "1s", "admin": change}], administrators=["a"],
+                nodes=[{**RAFT, "config": {"pre_vote": False}}]), code=0)
+
+
+def test_only_datagrams_are_duplicated_or_reordered():
+    for knob in ("duplicate", "reorder"):
+        faults = [{"at": "1s", "link": {"between": ["n", "n"], knob: "50%"}}]
+        streams = {"links": [{"transport": "stream"}]}
+        judged(raft(faults=faults, topology=streams), ("no_effect", "it changed nothing"), code=1)
+        judged(raft(faults=faults, topology={"links": [{"transport": "datagram"}]}), code=0)
+
+
+def test_a_kill_may_keep_a_node_down_for_longer():
+    judged(raft(faults=[{"at": "1s", "crash": "n1", "for": "200ms"}, {"at": "1.1s", "kill": "n1"}]), code=0)
+
+
 def test_a_fault_may_undo_another():
     judged(raft(faults=[{"at": "1s", **link("1%")}, {"at": "1.5s", **link("0%")}]), code=0)
 

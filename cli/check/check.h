@@ -42,12 +42,12 @@ struct check_access {
     bool writes;                /* It was acknowledged. */
     bool reads;                 /* It has a result that depends on the key. */
     bool saw;                   /* That result shows the write of another operation. */
+    bool initial; /* That result is an initial value that the user or the file has stated. */
 };
 
 struct check_accesses {
     struct check_access *list; /* Heap; NULL if there was no memory. */
     size_t count, key_count;
-    bool read_initial; /* A read returned an initial value that the user or the file has stated. */
 };
 
 /* Add a gap if the accesses have not tested the model `check` (enum sim_check; SIM_CHECK_COUNT for

@@ -69,15 +69,16 @@ static void keep_constrained(struct check_accesses *all, const struct guarantee 
     }
 }
 
-/* Reads that came before all writes have still tested a stated initial value: `accepted`. */
-static const char *general_lack(const struct check_accesses *all, bool *accepted)
+/* A read before the writes of its key has still tested a stated initial value: `accepted`. */
+static const char *general_lack(const struct check_accesses *all, const struct first_writes *keys,
+                                bool *accepted)
 {
     bool read = false, written = false;
     for (const struct check_access *a = all->list; a < all->list + all->count; a++) {
         read |= a->reads;
         written |= a->writes;
+        *accepted |= a->initial && keys[a->key].first != UINT32_MAX;
     }
-    *accepted = all->read_initial && written;
     return read && written ? "no read could have seen a write, because each ended before another "
                              "operation wrote its key"
            : read          ? "no write succeeded"
@@ -92,7 +93,7 @@ bool check_weigh(struct check_accesses all, uint32_t check, struct check_answer 
     const bool good = all.list && keys && began;
     if (good && answer->result.verdict != SIM_VIOLATED) { /* A violation is its own evidence. */
         bool accepted = false;
-        const char *lack = has_evidence(&all, keys) ? NULL : general_lack(&all, &accepted);
+        const char *lack = has_evidence(&all, keys) ? NULL : general_lack(&all, keys, &accepted);
         for (size_t i = 0; i < sizeof guarantees / sizeof *guarantees; i++) {
             accepted &= guarantees[i].check != check;
             if (!lack && guarantees[i].check == check) {

@@ -124,17 +124,16 @@ static struct check_accesses accesses_of(const struct sim_history *h)
 {
     struct check_access *list = calloc(h->count + 1, sizeof *list);
     const bool stated = h->values[SIM_VALUE_NIL].type != SIM_VALUE_IS_NIL;
-    bool read_initial = false;
     for (size_t i = 0; list && i < h->count; i++) {
         const struct sim_history_operation *o = &h->operations[i];
         list[i] = (struct check_access){o->process, o->key, o->invoked, o->returned};
         list[i].writes = o->outcome == SIM_OUTCOME_OK && !sim_only_looks(o);
         list[i].reads = sim_depends_on_state(o) && !sim_saw_nothing(o);
         list[i].saw = list[i].reads && saw_value(h, o);
-        read_initial |=
+        list[i].initial =
             stated && list[i].reads && o->action == SIM_ACTION_READ && o->result == SIM_VALUE_NIL;
     }
-    return (struct check_accesses){list, h->count, h->value_count, read_initial};
+    return (struct check_accesses){list, h->count, h->value_count};
 }
 
 /* The result of a read of an object that was never written. */

@@ -2,7 +2,8 @@
  *
  * A list or a log must contain every acknowledged value. A register has lost each acknowledged
  * write that began after the write of its final value had ended. A read may be stale, so a write is
- * lost only if no node has it, in several rounds of reads.
+ * lost only if it is missing in several rounds of reads: from the leader if there is exactly one,
+ * or else from every node.
  *
  * The check holds only if every key was read, and if later writes have not hidden all those from
  * before the last time that a node went down. */
@@ -167,10 +168,16 @@ static bool take_read(struct object *object, const struct sim_history_row *row)
     return complete;
 }
 
+/* The number of nodes that a round asks. */
+static uint32_t round_size(const struct sim_checker *checker)
+{
+    return sim_checker_sole_leader(checker) != SIM_NOBODY ? 1 : sim_checker_nodes(checker);
+}
+
 static void judge(struct kept *kept, struct sim_checker *checker, struct object *object,
                   const struct sim_history_row *row)
 {
-    const uint32_t nodes = sim_checker_nodes(checker);
+    const uint32_t nodes = round_size(checker);
     const bool answered = row->outcome == SIM_OUTCOME_OK;
     const bool complete = answered && take_read(object, row);
     if (answered && object->tries == 0) {
@@ -208,13 +215,17 @@ void server_kept_ended(void *state, struct sim_checker *checker, const struct si
     }
 }
 
-/* After a miss the nodes take turns; one that is down leaves its turn to any other. */
+/* Without a sole leader, after a miss the nodes take turns; one that is down leaves its turn to any
+ * other. */
 static bool is_to_read(const struct sim_checker *checker, const struct object *object,
                        uint32_t node)
 {
     const uint32_t turn = sim_checker_node(checker, object->tries % sim_checker_nodes(checker));
+    const uint32_t leader = sim_checker_sole_leader(checker);
     return object->due && object->next_ns <= sim_checker_now_ns(checker) &&
-           (object->tries == 0 || node == turn || !sim_checker_state(checker, turn));
+           (leader != SIM_NOBODY
+                ? node == leader
+                : object->tries == 0 || node == turn || !sim_checker_state(checker, turn));
 }
 
 uint32_t server_kept_asks(void *state, struct sim_checker *checker, uint32_t node)
@@ -256,7 +267,7 @@ void server_kept_finish(void *state, struct sim_checker *checker)
 {
     struct kept *kept = state;
     for (struct object *object = kept->objects; object; object = object->next) {
-        if (object->due && object->tries > sim_checker_nodes(checker) && object->answers > 1) {
+        if (object->due && object->tries > round_size(checker) && object->answers > 1) {
             conclude(kept, checker, object); /* There was time for one round only. */
         }
     }

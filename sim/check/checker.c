@@ -428,6 +428,20 @@ uint64_t sim_checker_down_ns(const struct sim_checker *checker, uint32_t node)
     return checker->checks->world->nodes[node].down_ns;
 }
 
+uint32_t sim_checker_sole_leader(const struct sim_checker *checker)
+{
+    uint32_t leader = SIM_NOBODY;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
+        const struct sim_env *env = &checker->checks->world->nodes[sim_checker_node(checker, i)];
+        if (env->up && env->leader_value >= 0 && env->facts[0] == env->leader_value) {
+            leader = env->id;
+            count++;
+        }
+    }
+    return count == 1 ? leader : SIM_NOBODY;
+}
+
 uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node)
 {
     assert(node < checker->checks->node_count);

@@ -91,6 +91,8 @@ uint64_t sim_checker_end_ns(const struct sim_checker *checker);
 uint64_t sim_checker_data_lost_ns(const struct sim_checker *checker, uint32_t node);
 /* When the node's process last ended, for any reason; 0: never. */
 uint64_t sim_checker_down_ns(const struct sim_checker *checker, uint32_t node);
+/* The node of the group that claims to lead; SIM_NOBODY if none does, or several. */
+uint32_t sim_checker_sole_leader(const struct sim_checker *checker);
 
 /* These two search the check's own group and the groups that its settings name. The first finds
  * another check and its state, or returns NULL; the second the initial value of a setting. */

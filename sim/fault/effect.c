@@ -15,6 +15,7 @@ static bool held_by_another(const struct sim_world *world, uint32_t node, uint32
     for (const struct sim_activation *a = sim_schedule_of(world)->first; a; a = a->next) {
         const uint32_t kind = sim_activation_fault(world, a)->kind;
         if ((pause ? kind == SIM_FAULT_PAUSE : keeps_down(kind)) && a->notes[node] == note) {
+            sim_fault_note(world, a->fault, SIM_STRUCK);
             return true;
         }
     }
@@ -334,9 +335,10 @@ void sim_faults_booted(struct sim_world *world, uint32_t node)
 {
     const struct sim_activation *a = NULL;
     while ((a = next_of(world, a, SIM_FAULT_ADMIN_SET, node))) {
-        const struct sim_fault *f = sim_activation_fault(world, a);
-        if (world->fault_runs[a->fault].miss == SIM_MISS_RESTART &&
-            has_value(&world->nodes[node], f)) {
+        if (a->notes[node] == SIM_MISS_RESTART &&
+            has_value(&world->nodes[node], sim_activation_fault(world, a))) {
+            a->notes[node] = SIM_STRUCK;
+            world->fault_runs[a->fault].unread--;
             sim_fault_note(world, a->fault, SIM_STRUCK);
         }
     }
@@ -388,7 +390,8 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
                      struct sim_rng *rng)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
-    sim_fault_note(world, a->fault, miss_of(&world->nodes[node], a));
+    const enum sim_miss miss = miss_of(&world->nodes[node], a);
+    sim_fault_note(world, a->fault, miss);
     switch ((enum sim_fault_kind)f->kind) {
     case SIM_FAULT_CRASH:
     case SIM_FAULT_WIPE:
@@ -429,6 +432,8 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
         world->nodes[node].address++;
         break;
     case SIM_FAULT_ADMIN_SET:
+        a->notes[node] = miss;
+        world->fault_runs[a->fault].unread += miss == SIM_MISS_RESTART;
         administer(world, f, node);
         break;
     case SIM_FAULT_FIREWALL:

@@ -273,6 +273,9 @@ enum sim_miss sim_world_fault_miss(const struct sim_world *world, uint32_t fault
                : run->armed             ? SIM_MISS_CONDITION
                                         : SIM_MISS_TIME;
     }
+    if (run->miss == SIM_STRUCK && run->unread > 0) {
+        return SIM_MISS_SOME;
+    }
     const bool worked = run->miss == SIM_MISS_IDLE && world->metrics.cpu_busy_ns > 0;
     return worked || kind == SIM_FAULT_RESEED || kind == SIM_FAULT_HEAL ? SIM_STRUCK : run->miss;
 }
@@ -426,6 +429,13 @@ bool sim_faults_overlay(const struct sim_world *world, uint32_t from, uint32_t t
         struct sim_link_knobs before;
         memcpy(&before, knobs, sizeof before);
         sim_link_knobs_apply(knobs, &f->link);
+        /* A stream has no duplicates and no reordering, but a program may also send datagrams. */
+        const struct sim_node_kind *kind = world->nodes[from].kind;
+        if (sim_net_is_stream(world, knobs, from, to) && !(kind && kind->stopped)) {
+            before.duplicate_ppm = knobs->duplicate_ppm;
+            before.reorder_ppm = knobs->reorder_ppm;
+            memcpy(&before.reorder_delay, &knobs->reorder_delay, sizeof before.reorder_delay);
+        }
         sim_fault_note_change(world, a, &before, knobs, sizeof before);
     }
     return any;

@@ -58,9 +58,9 @@ struct sim_activation {
     bool everybody;       /* No peers were named. */
     uint64_t *targets;    /* Set of nodes; all in one block with this. */
     uint64_t *peers;
-    /* By node: CRASH, WIPE, STARVE: its incarnation; PAUSE: generation of its pause;
-     * PARTITION in a random shape: its place; ISOLATE: equal if connected. SIM_NOBODY: nothing was
-     * done to it. */
+    /* By node: CRASH, WIPE, STARVE: its incarnation; PAUSE: generation of its pause; ADMIN_SET:
+     * enum sim_miss; PARTITION in a random shape: its place; ISOLATE: equal if connected.
+     * SIM_NOBODY: nothing was done to it. */
     uint32_t *notes;
 };
 
@@ -81,6 +81,7 @@ struct sim_fault_run {
     bool met;                /* The condition was met, and its begin is pending. */
     uint8_t tie;             /* enum sim_tie_state */
     uint8_t miss;            /* enum sim_miss, once it has begun: the least of all its targets. */
+    uint32_t unread;         /* ADMIN_SET: targets that have not started since, but must. */
     uint32_t skipped;        /* Matching calls since it waits. */
     uint32_t caller;         /* The node that made the call, */
     char file[SIM_NAME_MAX]; /* and the name of its file; "": none. */

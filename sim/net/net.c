@@ -108,11 +108,10 @@ static uint32_t resolve(struct sim_world *world, struct sim_link *link, uint32_t
     return link->resolved_address;
 }
 
-static bool is_stream(const struct sim_world *world, const struct sim_link *link, uint32_t from,
-                      uint32_t to)
+bool sim_net_is_stream(const struct sim_world *world, const struct sim_link_knobs *knobs,
+                       uint32_t from, uint32_t to)
 {
-    switch (
-        (enum sim_transport)(world->transport ? world->transport : link->set->knobs.transport)) {
+    switch ((enum sim_transport)(world->transport ? world->transport : knobs->transport)) {
     case SIM_TRANSPORT_DATAGRAM:
         return false;
     case SIM_TRANSPORT_STREAM:
@@ -278,7 +277,7 @@ void sim_net_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t 
     if (SIM_UNLIKELY(!m)) {
         return;
     }
-    m->stream = is_stream(world, link, from, to);
+    m->stream = sim_net_is_stream(world, &link->set->knobs, from, to);
     m->epoch = sim_stream_epoch(world, link, from, to);
     m->address = resolve(world, link, from, to);
     struct sim_fate fate;

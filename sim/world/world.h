@@ -109,6 +109,7 @@ const struct sim_fault *sim_world_faults(const struct sim_world *world, size_t *
 /* Why a fault has had no effect. The earlier a reason, the closer the fault came to one. */
 enum sim_miss {
     SIM_STRUCK,
+    SIM_MISS_SOME,    /* As the next, but only on some of its nodes. */
     SIM_MISS_RESTART, /* It changed a setting that a program reads only when it starts. */
     SIM_MISS_REFUSED,
     SIM_MISS_IDLE, /* It slowed nodes that need no cpu time. */

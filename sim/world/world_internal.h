@@ -442,6 +442,8 @@ void sim_net_reseed(struct sim_world *world);
 void sim_net_refresh(struct sim_world *world);
 /* The same for one link, because its faults have changed. */
 void sim_net_refresh_link(struct sim_world *world, uint32_t from, uint32_t to);
+bool sim_net_is_stream(const struct sim_world *world, const struct sim_link_knobs *knobs,
+                       uint32_t from, uint32_t to);
 
 /* ---- fault.c, swarm.c ------------------------------------------------------------------ */
 enum sim_status sim_faults_init(struct sim_world *world); /* Draws the swarm, schedules all. */

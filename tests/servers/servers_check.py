@@ -165,7 +165,10 @@ def upgrade(settings, faults=POWER_CUT):
 
 
 def test_a_changed_binary_runs_at_the_next_start():
-    assert run(upgrade({"binary": sys.executable}))["gaps"] == []
+    newer = shutil.copy("/usr/bin/python3", os.path.abspath("python3"))
+    assert run(upgrade({"binary": newer}))["gaps"] == []
+    [gap] = run(upgrade({"binary": "/usr/bin/python3"}), code=1)["gaps"]
+    assert "changed nothing" in gap["text"], gap
     assert run(upgrade({"binary": "/bin/false"}), code=1)["verdicts"]["starts_again"] == "violated"
 
 

@@ -182,12 +182,13 @@ static void add_fault(const struct judged *j, const struct sim_fault *f, enum si
                       bool others_struck)
 {
     static const char *const reasons[] = {
-        [SIM_MISS_RESTART] = "a program reads that setting when it starts, and none restarted",
+        [SIM_MISS_SOME] = "they read that setting when they start, and did not restart",
+        [SIM_MISS_RESTART] = "its nodes read that setting when they start, and none restarted",
         [SIM_MISS_REFUSED] = "its nodes refused it",
         [SIM_MISS_IDLE] = "its nodes need no cpu time; set \"cpu\" in their \"host\"",
         [SIM_MISS_SAME] = "it changed nothing",
         [SIM_MISS_DOWN] = "its nodes were down",
-        [SIM_MISS_TARGET] = "it selected no node at that time",
+        [SIM_MISS_TARGET] = "it selected no node at that time; absent nodes are not selected",
         [SIM_MISS_CALL] = "its nodes did not make that call in time",
         [SIM_MISS_CONDITION] = "its condition was never met",
         [SIM_MISS_TIME] = "the run ended first",
@@ -204,11 +205,24 @@ static void add_fault(const struct judged *j, const struct sim_fault *f, enum si
     SIM_APPEND(measure, "%s", sim_fault_kind_name(f->kind));
     /* It reached its nodes, whose state depends on the seed and on the other faults. */
     const bool by_chance = miss <= SIM_MISS_DOWN && f->kind != SIM_FAULT_ADMIN_SET;
-    const bool accepted = j->accepts_all || (by_chance && others_struck) ||
+    const bool accepted = j->accepts_all || (by_chance && others_struck) || miss == SIM_MISS_SOME ||
                           limits(j->scenario, (const char *const[]){"faults", measure, NULL});
     gaps_note(j->gaps, accepted, GAP_NO_EFFECT,
-              "the fault \"%s\" %s never took effect%s, because %s", sim_fault_kind_name(f->kind),
-              when, j->runs, reasons[miss]);
+              "the fault \"%s\" %s never took effect%s%s, because %s", sim_fault_kind_name(f->kind),
+              when, miss == SIM_MISS_SOME ? " on some of its nodes" : "", j->runs, reasons[miss]);
+}
+
+/* An action with several settings is a fault for each, and may restate some. */
+static bool is_restated(const struct sim_plan *plan, uint32_t fault, const uint8_t *misses)
+{
+    const struct sim_fault *f = &plan->faults[fault];
+    bool found = false;
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        const struct sim_fault *g = &plan->faults[i];
+        found |=
+            g->kind == SIM_FAULT_ADMIN_SET && g->at_ns == f->at_ns && misses[i] != SIM_MISS_SAME;
+    }
+    return found && f->kind == SIM_FAULT_ADMIN_SET && misses[fault] == SIM_MISS_SAME;
 }
 
 static void add_ineffective(const struct judged *j, const uint8_t *misses)
@@ -221,11 +235,12 @@ static void add_ineffective(const struct judged *j, const uint8_t *misses)
             !misses[i] && (i >= plan->fault_count ||
                            !(sim_fault_infos[plan->faults[i].kind].flags & SIM_FAULT_OF_NOTHING));
     }
-    for (uint32_t i = 0; i < plan->fault_count; i++, misses++) {
-        if (*misses) {
-            add_fault(j, &plan->faults[i], *misses, struck);
+    for (uint32_t i = 0; i < plan->fault_count; i++) {
+        if (misses[i] && !is_restated(plan, i, misses)) {
+            add_fault(j, &plan->faults[i], misses[i], struck);
         }
     }
+    misses += plan->fault_count;
     const bool accepted =
         j->accepts_all || struck || limits(j->scenario, (const char *const[]){"faults", NULL});
     for (uint32_t i = 0; i < plan->fate_count; i++, misses++) {
