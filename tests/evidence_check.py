@@ -187,6 +187,13 @@ def test_an_administrator_may_restate_a_setting():
                 nodes=[{**RAFT, "config": {"pre_vote": False}}]), code=0)
 
 
+def test_a_change_of_other_nodes_excuses_no_restated_setting():
+    faults = [{"at": "1s", "admin": {"by": "a", "of": of, "set": {"pre_vote": value}}}
+              for of, value in (("n1", False), ("n2", True))]
+    judged(raft(faults=faults, administrators=["a"], nodes=[{**RAFT, "config": {"pre_vote": False}}]),
+           ("no_effect", "it changed nothing"), code=1)
+
+
 def test_only_datagrams_are_duplicated_or_reordered():
     for knob in ("duplicate", "reorder"):
         faults = [{"at": "1s", "link": {"between": ["n", "n"], knob: "50%"}}]

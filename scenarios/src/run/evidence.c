@@ -219,8 +219,9 @@ static bool is_restated(const struct sim_plan *plan, uint32_t fault, const uint8
     bool found = false;
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault *g = &plan->faults[i];
-        found |=
-            g->kind == SIM_FAULT_ADMIN_SET && g->at_ns == f->at_ns && misses[i] != SIM_MISS_SAME;
+        found |= g->kind == SIM_FAULT_ADMIN_SET && g->at_ns == f->at_ns &&
+                 memcmp(&g->targets, &f->targets, sizeof f->targets) == 0 &&
+                 misses[i] != SIM_MISS_SAME;
     }
     return found && f->kind == SIM_FAULT_ADMIN_SET && misses[fault] == SIM_MISS_SAME;
 }
