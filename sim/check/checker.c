@@ -434,7 +434,7 @@ uint32_t sim_checker_sole_leader(const struct sim_checker *checker)
     uint32_t count = 0;
     for (uint32_t i = 0; i < sim_checker_nodes(checker); i++) {
         const struct sim_env *env = &checker->checks->world->nodes[sim_checker_node(checker, i)];
-        if (env->up && env->leader_value >= 0 && env->facts[0] == env->leader_value) {
+        if (sim_leads(env)) {
             leader = env->id;
             count++;
         }

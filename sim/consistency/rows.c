@@ -1,4 +1,4 @@
-#include "sim/consistency/base/operations.h"
+#include "sim/consistency/rows.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,11 +4,6 @@
 /* ---- Who leads --------------------------------------------------------------------------- */
 
 /* Facts that a node published before a crash no longer count. */
-static bool leads(const struct sim_env *env)
-{
-    return env->up && env->leader_value >= 0 && env->facts[0] == env->leader_value;
-}
-
 static int64_t term_of(const struct sim_env *env)
 {
     for (uint32_t i = 0; i < env->kind->fact_count; i++) {
@@ -27,7 +22,7 @@ uint32_t sim_leader_of(const struct sim_world *world, uint32_t group)
     uint32_t best = SIM_NOBODY;
     for (uint32_t id = g->first_node; id < g->first_node + g->node_count; id++) {
         const struct sim_env *env = &world->nodes[id];
-        if (leads(env) && (best == SIM_NOBODY || term_of(env) > term_of(&world->nodes[best]))) {
+        if (sim_leads(env) && (best == SIM_NOBODY || term_of(env) > term_of(&world->nodes[best]))) {
             best = id;
         }
     }
@@ -40,7 +35,7 @@ uint32_t sim_faults_server_to_ask(const struct sim_world *world, uint32_t group)
     uint32_t best = SIM_NOBODY;
     for (uint32_t id = g->first_node; id < g->first_node + g->node_count; id++) {
         const struct sim_env *env = &world->nodes[id];
-        const bool serves = env->leader_value < 0 || leads(env);
+        const bool serves = env->leader_value < 0 || sim_leads(env);
         if (serves && sim_is_in_service(world, group, id) &&
             (best == SIM_NOBODY || term_of(env) > term_of(&world->nodes[best]))) {
             best = id;
@@ -66,7 +61,7 @@ static bool selector_covers(const struct sim_world *world, const struct sim_sele
                node == sim_leader_of(world, env->plan->group);
     case SIM_SELECT_FOLLOWER:
     case SIM_SELECT_FOLLOWERS:
-        return sim_selector_may_hold(world->plan, s, node) && !leads(env);
+        return sim_selector_may_hold(world->plan, s, node) && !sim_leads(env);
     default:
         return sim_selector_may_hold(world->plan, s, node);
     }

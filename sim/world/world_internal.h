@@ -348,6 +348,11 @@ void *sim_world_alloc_cold(struct sim_world *world, size_t size_bytes);
 void sim_world_dispatch(struct sim_world *world, struct sim_env *env,
                         const struct sim_event *event);
 
+static inline bool sim_leads(const struct sim_env *env)
+{
+    return env->up && env->leader_value >= 0 && env->facts[0] == env->leader_value;
+}
+
 /* ---- guard.c --------------------------------------------------------------------------- */
 void sim_world_guard(struct sim_world *world);
 

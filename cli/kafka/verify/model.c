@@ -47,7 +47,7 @@ void verify_note_misses(struct verify_run *run, const struct sim_plan *plan,
     uint8_t *evidence = cluster_alloc(evidence_bytes(plan), 1);
     struct gaps all = {0};
     evidence_of_run(plan, world, evidence);
-    (void)evidence_gaps(&(struct scenario){.plan = *plan}, evidence, false, &all);
+    evidence_gaps(&(struct scenario){.plan = *plan}, evidence, false, &all);
     for (uint32_t i = 0; i < all.count; i++) {
         if (all.items[i].kind == GAP_NO_EFFECT) { /* The figures show what the clients achieved. */
             gaps_add(&run->gaps, GAP_NO_EFFECT, "%s", all.items[i].text);

@@ -6,6 +6,7 @@
 #include "scenarios/src/over_seeds.h"
 #include "scenarios/src/run/outcome.h"
 #include "sim/base/text.h"
+#include "sim/plan/configuration.h"
 
 /* The order of the bytes: checks; the expected failure; writes and reads of each group; faults;
  * fates; swarm. */
@@ -37,8 +38,7 @@ static enum tested what_was_tested(const struct sim_plan *plan, const struct sim
         } else if (tested) {
             return SOME_CHECK;
         } else {
-            asks_more |=
-                !c->by_default || plan->nodes[plan->groups[c->group].first_node].kind->product;
+            asks_more |= !c->by_default || sim_group_node(plan, c->group)->kind->product;
         }
     }
     return !survived || asks_more ? NO_CHECK : asks_survival ? SOME_CHECK : ONLY_SURVIVAL;
