@@ -210,12 +210,13 @@ static bool ever_has(const struct verify_runs *runs, uint32_t group, uint32_t fi
 static bool all_have(const struct verify_runs *runs, const char *text)
 {
     const char *cause = strstr(text, ", because");
+    const size_t length = cause ? (size_t)(cause - text) : strlen(text);
     bool found = true;
     for (const struct verify_run *run = runs->runs; found && run < runs->runs + runs->count;
          run++) {
         found = false;
         for (uint32_t i = 0; i < run->gaps.count; i++) {
-            found |= strncmp(run->gaps.items[i].text, text, cause ? cause - text : 0) == 0;
+            found |= strncmp(run->gaps.items[i].text, text, length) == 0;
         }
     }
     return found;
