@@ -177,6 +177,14 @@ def test_a_change_without_a_restart_is_a_gap():
     assert gap["kind"] == "no_effect" and "none restarted" in gap["text"], gap
 
 
+def test_an_upgrade_names_that_some_nodes_did_not_restart():
+    file = upgrade({"binary": shutil.copy("/usr/bin/python3", os.path.abspath("python3"))})
+    words = ["--set", "nodes[0].count=2", "--set", 'checks=["starts_again"]']
+    assert run(file, *words)["gaps"] == []
+    [gap] = run(file, *words, "--set", 'faults[1].crash="n1"')["gaps"]
+    assert gap["accepted"] and "on some of its nodes" in gap["text"], gap
+
+
 def test_an_impossible_change_is_refused_before_the_run():
     for settings, part in [({"binary": "nowhere"}, "nowhere does not exist"),
                            ({"product": "etcd"}, "the product cannot change"),
