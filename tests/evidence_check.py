@@ -256,6 +256,20 @@ def test_a_limit_on_faults_accepts_one_without_effect():
         judged(raft(faults=[NEVER], expect=expect), gap, code=1)
 
 
+def test_a_regression_test_states_what_must_still_happen():
+    served = {"operations_ok": {">= 1": "> 0%"}}
+    for keys, accepted, verdict in [
+        ({"faults": [NEVER]}, True, "passed"),
+        ({"checks": ["snapshot_safety"]}, True, "passed"),
+        ({"faults": [{"at": "1s", **link("0%")}]}, False, "vacuous"),
+        ({"faults": [NEVER], "expect_over_seeds": {"faults_crash": {">= 1": "> 0%"}}}, True, "vacuous"),
+    ]:
+        file = raft(**{"seeds": 3, "expect_over_seeds": served, **keys})
+        [test] = fallacy("test", file, "--json", code=int(verdict != "passed"))["tests"]
+        assert ([gap["accepted"] for gap in test["gaps"]], test["verdict"]) == ([accepted], verdict), test
+    fallacy("sweep", raft(faults=[NEVER], expect_over_seeds=served), "--seeds", "1..3", code=1)
+
+
 def test_one_fate_must_take_effect():
     gap = ("no_effect", "message 1000000 from n1 to n2")
     judged(raft(fates=[UNSENT]), gap, code=1)

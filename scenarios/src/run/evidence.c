@@ -152,6 +152,9 @@ struct judged {
     const char *runs; /* Follows a verb: "", or " in any run". */
     bool many;
     bool accepts_all;
+    /* A regression test states what must still happen after a fix, which may remove the rest: what
+     * tested its check, or what a fault waited for. */
+    bool states_demands;
     struct gaps *gaps;
 };
 
@@ -205,7 +208,9 @@ static void add_fault(const struct judged *j, const struct sim_fault *f, enum si
     SIM_APPEND(measure, "%s", sim_fault_kind_name(f->kind));
     /* It reached its nodes, whose state depends on the seed and on the other faults. */
     const bool by_chance = miss <= SIM_MISS_DOWN && f->kind != SIM_FAULT_ADMIN_SET;
+    const bool waited = miss > SIM_MISS_DOWN && miss < SIM_MISS_TIME;
     const bool accepted = j->accepts_all || (by_chance && others_struck) || miss == SIM_MISS_SOME ||
+                          (waited && j->states_demands) ||
                           limits(j->scenario, (const char *const[]){"faults", measure, NULL});
     gaps_note(j->gaps, accepted, GAP_NO_EFFECT,
               "the fault \"%s\" %s never took effect%s%s, because %s", sim_fault_kind_name(f->kind),
@@ -264,13 +269,18 @@ void evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, boo
                    struct gaps *gaps)
 {
     const struct sim_plan *plan = &scenario->plan;
-    const struct judged j = {scenario, many ? " in any run" : "", many,
-                             !evidence[1] || plan->check_count == 0, gaps};
+    const struct judged j = {.scenario = scenario,
+                             .runs = many ? " in any run" : "",
+                             .many = many,
+                             .accepts_all = !evidence[1] || plan->check_count == 0,
+                             .states_demands =
+                                 many && scenario->seeds && scenario->over_seeds_count,
+                             .gaps = gaps};
     if (evidence[0] == ONLY_SURVIVAL) {
         gaps_note(gaps, true, GAP_NOTHING_TESTED,
                   "any check other than crash_free and message_storm");
     } else if (evidence[0] == NO_CHECK) {
-        gaps_note(gaps, j.accepts_all, GAP_NOTHING_TESTED, "no check was %s%s",
+        gaps_note(gaps, j.accepts_all || j.states_demands, GAP_NOTHING_TESTED, "no check was %s%s",
                   plan->check_count ? "tested" : "on", j.runs);
     }
     for (uint32_t group = 0; group < plan->group_count; group++) {
