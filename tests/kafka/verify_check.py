@@ -89,7 +89,7 @@ def long_both_sides_name_the_faults_without_effect():
     assert done.returncode == 1 and not result["agrees"], done.stdout + done.stderr
     found = [(gap["text"].split(",")[0], gap["text"].split(" at ")[1].split(".")[0].split()[0])
              for gap in result["gaps"] if gap["kind"] == "no_effect"]
-    assert found == [(side, at) for side in ("on Kafka", "in the model") for at in ("9", "10")], result["gaps"]
+    assert found == [(side, at) for side in ("on Kafka", "in the model") for at in ("9", "10")], result
 
 
 def long_kafka_confirms_a_loss():

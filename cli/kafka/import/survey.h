@@ -220,7 +220,7 @@ const cJSON *yaml_tree_get(const cJSON *tree, const char *path);
 const char *yaml_tree_text(const cJSON *tree, const char *path); /* "" unless it is a scalar. */
 /* Loop over the items, or the members, at a path. */
 #define YAML_TREE_EACH(item, tree, path)                                                           \
-    for (const cJSON *item = yaml_tree_first(tree, path); item; item = item->next)
+    for (const cJSON *(item) = yaml_tree_first(tree, path); item; (item) = (item)->next)
 const cJSON *yaml_tree_first(const cJSON *tree, const char *path);
 struct survey_place yaml_tree_place(const char *file, const cJSON *tree);
 
