@@ -62,8 +62,7 @@ enum sim_knob_flag {
     SIM_KNOB_OR_CLIENTS = 16, /* Nodes: clients, too. */
 };
 
-/* The page never shows the summary of a knob or of a scenario's key, so its build leaves them out.
- */
+/* The page never shows the summary of a knob, a fault or a key, so its build leaves them out. */
 #ifdef SIM_WITHOUT_KNOB_SUMMARIES
 #define SIM_KNOB_SUMMARY(text) NULL
 #define SIM_KNOB_ROW_END , .summary = NULL

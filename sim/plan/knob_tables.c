@@ -71,11 +71,11 @@ const struct sim_knob *sim_fault_arguments(uint32_t kind)
 }
 
 const struct sim_fault_info sim_fault_infos[SIM_FAULT_KIND_COUNT] = {
-#define FAULT(kind, ...) [kind] = {__VA_ARGS__},
+#define FAULT(kind, ...) [kind] = {__VA_ARGS__ SIM_KNOB_ROW_END},
 #include "sim/fault/faults.def"
 };
 
 const struct sim_swarm_info sim_swarm_infos[SIM_SWARM_FAMILY_COUNT] = {
-#define FAMILY(family, ...) [family] = {__VA_ARGS__},
+#define FAMILY(family, ...) [family] = {__VA_ARGS__ SIM_KNOB_ROW_END},
 #include "sim/fault/swarm_families.def"
 };

@@ -2,7 +2,7 @@
 # the command line.
 page_hot = reports_hot
 page_cjson = static_library('cjson', get_option('page_cjson') / 'cjson/cJSON.c',
-  c_args: ['-w', '-Oz'])
+  c_args: ['-w', '-Oz', '-Dsscanf=page_scan_double'])
 
 # The code that every event passes is compiled for speed, and all else for size. Link-time optimisation
 # of the hot and warm parts saves a sixth of the time; the low inline threshold keeps its cost below 1 kB instead of 12.

@@ -1,4 +1,5 @@
 /* What replaces signals, the terminal and shared libraries in WebAssembly. */
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -8,6 +9,17 @@
 #include "scenarios/src/run/guard.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
+
+/* cJSON's only use of sscanf(), which would add 2 kB to a page. */
+int page_scan_double(const char *text, const char *format, ...)
+{
+    assert(strcmp(format, "%lg") == 0);
+    va_list arguments;
+    va_start(arguments, format);
+    *va_arg(arguments, double *) = strtod(text, NULL);
+    va_end(arguments);
+    return 1;
+}
 
 /* ---- Failures of nodes ---------------------------------------------------------------------- */
 
