@@ -127,11 +127,21 @@ Test(runner, compares_causes_by_their_words)
     static const struct {
         const char *a, *b;
         bool same;
-    } pairs[] = {
-        {"no entry 9", "no entry 1234", true},          {"no entry 9", "no entry", false},
-        {"no entry 9 of 3", "no entry 10 of x", false}, {"x (log.c:12)", "x (log.c:12)", true},
-        {"x (log.c:12)", "x (log.c:13)", false},        {"x (log.c:12)", "x (log.c:123)", false},
-        {"n does not start", "n3 does not start", true}};
+    } pairs[] = {{"no entry 9", "no entry 1234", true},
+                 {"no entry 9", "no entry", false},
+                 {"no entry 9 of 3", "no entry 10 of x", false},
+                 {"x (log.c:12)", "x (log.c:12)", true},
+                 {"x (log.c:12)", "x (log.c:13)", false},
+                 {"x (log.c:12)", "x (log.c:123)", false},
+                 {"n does not start", "n3 does not start", true},
+                 {"x segment d0c87e111fde", "x segment 77", true},
+                 {"x at 0xc000ab", "x at 0xff", true},
+                 {"x 6ba7b810-dead-11d1", "x fa07b8e0-9dad-abcd", true},
+                 {"x on a1", "x on a2", true},
+                 {"x from 10.0.0.1:4312", "x from 10.0.0.2:51", true},
+                 {"x term:3 12:00:01", "x term:4 12:01:07", true},
+                 {"x is bad", "x is dead", false},
+                 {"x crc32 differs", "x sha1 differs", false}};
     for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
         cr_expect_eq(same_crash(pairs[i].a, pairs[i].b), pairs[i].same, "%s, %s", pairs[i].a,
                      pairs[i].b);

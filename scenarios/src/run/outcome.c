@@ -1,6 +1,7 @@
 #include "scenarios/src/run/outcome.h"
 
 #include <cjson/cJSON.h>
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "sim/plan/configuration.h"
@@ -36,6 +37,12 @@ static const struct sim_check_kind *own_kind(const struct sim_plan *plan,
                : NULL;
 }
 
+/* Does the check report a crash, in the node's own words? */
+static bool quotes(const struct sim_plan *plan, const struct sim_plan_check *c)
+{
+    return c->check == SIM_CHECK_CRASH_FREE || (own_kind(plan, c) && own_kind(plan, c)->quotes);
+}
+
 /* Mark a group, and all that it names or that name it, in turn. */
 static void mark_system(const struct sim_plan *plan, uint32_t group, struct sim_node_set *groups)
 {
@@ -60,7 +67,7 @@ static bool is_accepted(const struct sim_world *world, const struct sim_plan_che
                         bool hopeful)
 {
     const struct sim_plan *plan = sim_world_plan(world);
-    if (!check->by_default || check->check == SIM_CHECK_CRASH_FREE ||
+    if (!check->by_default || quotes(plan, check) ||
         !sim_world_check(world, check->group, check->check)->violated) {
         return false;
     }
@@ -106,27 +113,37 @@ bool outcome_met(const struct sim_world *world)
     return plan->check_count > 0 || sim_world_limit(world) == SIM_LIMIT_NONE;
 }
 
-static const char digits[] = "0123456789";
+#define DIGITS "0123456789"
+#define LETTERS "abcdefghijklmnopqrstuvwxyz"
 
-static bool is_digit(char c)
+/* The length of the number that begins a text. A whole word may also be an address or an id in
+ * hexadecimal, or a UUID. */
+static size_t number_length(const char *text, bool begins_word)
 {
-    return c && strchr(digits, c);
+    const size_t prefix = strncmp(text, "0x", 2) == 0 ? 2 : 0;
+    const size_t length = prefix + strspn(text + prefix, DIGITS "abcdefABCDEF-");
+    const bool is_id = begins_word && !isalpha((unsigned char)text[length]) &&
+                       (prefix || length >= 8 || strcspn(text, DIGITS) < length);
+    return is_id ? length : strspn(text, DIGITS);
 }
 
-/* The first word names the node, and does not count. */
-static bool is_same_message(const char *a, const char *b)
+/* Copy a message without its first word, which names the node, and without its numbers. Those of
+ * source lines stay, as in "log.c:12". */
+static const char *gist_of(const char *text, char gist[SIM_DETAIL_MAX])
 {
-    a += strcspn(a, " ");
-    b += strcspn(b, " ");
-    for (char before = ' ';; before = *a++, b++) {
-        if ((is_digit(*a) || is_digit(*b)) && !is_digit(before) && before != ':') {
-            a += strspn(a, digits);
-            b += strspn(b, digits);
-        }
-        if (*a != *b || !*a) {
-            return *a == *b;
-        }
+    char *end = gist;
+    for (const char *at = text + strcspn(text, " "); *at;) {
+        const size_t number = number_length(at, at > text && !isalnum((unsigned char)at[-1]));
+        const size_t ending = *at == '.' ? 1 + strspn(at + 1, LETTERS) : 0;
+        const size_t kept = ending > 1 && at[ending] == ':'
+                                ? ending + 1 + strspn(at + ending + 1, DIGITS)
+                                : !number;
+        memcpy(end, at, kept);
+        end += kept;
+        at += kept + number;
     }
+    *end = '\0';
+    return gist;
 }
 
 struct outcome_failure outcome_failure_of(const struct sim_world *world,
@@ -134,20 +151,21 @@ struct outcome_failure outcome_failure_of(const struct sim_world *world,
 {
     const struct sim_plan *plan = sim_world_plan(world);
     const struct sim_check_state *state = sim_world_check(world, check->group, check->check);
-    const struct sim_check_kind *own = own_kind(plan, check);
     /* A hunt may end before the verdict is final. */
-    struct outcome_failure failure = {
-        .check = sim_check_name(plan, check->group, check->check),
-        .verdict = state->violated && !state->judged ? SIM_VIOLATED : state->verdict,
-        .quotes = check->check == SIM_CHECK_CRASH_FREE || (own && own->quotes)};
+    struct outcome_failure failure = {.check = sim_check_name(plan, check->group, check->check),
+                                      .verdict = state->violated && !state->judged ? SIM_VIOLATED
+                                                                                   : state->verdict,
+                                      .quotes = quotes(plan, check)};
     memcpy(failure.detail, state->detail, sizeof failure.detail);
     return failure;
 }
 
 bool outcome_same_failure(const struct outcome_failure *a, const struct outcome_failure *b)
 {
+    char gists[2][SIM_DETAIL_MAX];
     return strcmp(a->check.text, b->check.text) == 0 && a->verdict == b->verdict &&
-           (!(a->quotes || b->quotes) || is_same_message(a->detail, b->detail));
+           (!(a->quotes || b->quotes) ||
+            strcmp(gist_of(a->detail, gists[0]), gist_of(b->detail, gists[1])) == 0);
 }
 
 const struct sim_plan_check *outcome_repeats(const struct sim_world *world,
