@@ -181,6 +181,26 @@ def test_a_fault_that_changes_nothing_has_no_effect():
         judged(raft(faults=[{"at": "1s", **effective}], **keys), code=0)
 
 
+def test_a_disk_fault_must_fail_a_request():
+    for knob in ({"write_error": "100%"}, {"sync_error": "100%"}, {"full": True}, {"capacity": "1B"}):
+        faults = [{"at": "1.5s", "disk": {"of": "n1", **knob}}]
+        judged(raft(faults=faults, clients=None), ("no_effect", "it changed nothing"), code=1)
+        judged(raft(faults=faults), code=0)
+
+
+def test_a_node_that_stays_down_takes_no_setting():
+    change = {"at": "1.1s", "admin": {"by": "a", "of": "n1", "set": {"heartbeat_interval": "10ms"}}}
+    crash = {"at": "1s", "crash": "n1"}
+    judged(raft(faults=[crash, change], administrators=["a"]), ("no_effect", "none restarted"), code=1)
+    judged(raft(faults=[{**crash, "for": "500ms"}, change], administrators=["a"]), code=0)
+
+
+def test_reads_alone_test_no_consistency_model():
+    judged(raft(checks=["linearizable"], clients=[{**CLIENTS, "operations": {"read": 1}}]),
+           ("nothing_tested", "no check was tested"), code=1)
+    judged(raft(checks=["linearizable"]), code=0)
+
+
 def test_an_administrator_may_restate_a_setting():
     change = {"by": "a", "of": "n", "set": {"pre_vote": False, "heartbeat_interval": "10ms"}}
     judged(raft(faults=[{"at": "1s", "admin": change}], administrators=["a"],

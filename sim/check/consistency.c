@@ -61,6 +61,20 @@ static void violate(struct sim_checks *checks, uint32_t check, const struct sim_
     }
 }
 
+/* Reads test a model only if something may have been written. */
+static bool has_write(const struct sim_rows *rows)
+{
+    bool found = false;
+    struct sim_part part;
+    for (const struct sim_history_row *r = rows->rows; !found && r < rows->rows + rows->count;
+         r++) {
+        for (uint32_t i = 0; sim_operation_part(&r->operation, i, &part); i++) {
+            found |= r->outcome != SIM_OUTCOME_FAIL && !sim_function_reads(part.function);
+        }
+    }
+    return found;
+}
+
 static void judge(struct sim_checks *checks, uint32_t check, const struct sim_rows *rows)
 {
     struct sim_check_state *state = &checks->states[check];
@@ -70,7 +84,7 @@ static void judge(struct sim_checks *checks, uint32_t check, const struct sim_ro
     } else {
         sim_check_rows(sim_model_find(sim_check_infos[check].name), rows, &budget, &result);
     }
-    state->exercised += result.exercised;
+    state->exercised += result.verdict != SIM_HOLDS || has_write(rows) ? result.exercised : 0;
     if (result.verdict == SIM_VIOLATED) {
         violate(checks, check, rows, &result);
     } else if (result.verdict == SIM_UNKNOWN) {

@@ -131,9 +131,24 @@ static void update_disk(struct sim_world *world, uint32_t node)
         struct sim_disk_knobs before;
         memcpy(&before, &env->disk_knobs, sizeof before);
         sim_disk_knobs_apply(&env->disk_knobs, &sim_activation_fault(world, a)->disk);
-        sim_fault_note_change(world, a, &before, &env->disk_knobs, sizeof before);
+        /* A new cause of errors takes effect only when a request fails. */
+        const struct sim_disk_knobs *after = &env->disk_knobs;
+        before.is_full |= after->is_full;
+        before.capacity_bytes += before.capacity_bytes ? 0 : after->capacity_bytes;
+        before.sync_error_ppm += before.sync_error_ppm ? 0 : after->sync_error_ppm;
+        before.write_error_ppm += before.write_error_ppm ? 0 : after->write_error_ppm;
+        sim_fault_note_change(world, a, &before, after, sizeof before);
     }
     sim_host_disk_changed(world, env);
+}
+
+void sim_faults_disk_error(struct sim_env *env)
+{
+    const struct sim_activation *a = NULL;
+    env->world->metrics.disk_errors++;
+    while ((a = next_of(env->world, a, SIM_FAULT_DISK, env->id))) {
+        sim_fault_note(env->world, a->fault, SIM_STRUCK);
+    }
 }
 
 void sim_effect_restore_knobs(struct sim_world *world, uint32_t node)
@@ -351,10 +366,10 @@ static enum sim_miss miss_of(const struct sim_env *env, const struct sim_activat
     const struct sim_fault *f = sim_activation_fault(env->world, a);
     switch (f->kind) {
     case SIM_FAULT_ADMIN_SET:
-        return !accepts(env, f)                        ? SIM_MISS_REFUSED
-               : has_value(env, f)                     ? SIM_MISS_SAME
-               : is_read_at_start(env->kind, f->index) ? SIM_MISS_RESTART
-                                                       : SIM_STRUCK;
+        return !accepts(env, f)                                    ? SIM_MISS_REFUSED
+               : has_value(env, f)                                 ? SIM_MISS_SAME
+               : !env->up || is_read_at_start(env->kind, f->index) ? SIM_MISS_RESTART
+                                                                   : SIM_STRUCK;
     case SIM_FAULT_SLOW:
         return f->speed_ppm == env->cpu.speed_ppm ? SIM_MISS_SAME
                : env->kind->stopped               ? SIM_STRUCK

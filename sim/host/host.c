@@ -523,7 +523,7 @@ void sim_host_synced(struct sim_world *world, const struct sim_pending *event)
         return;
     }
     if (status != SIM_OK) {
-        world->metrics.disk_errors++;
+        sim_faults_disk_error(env);
     }
     sim_world_record(world, SIM_REC_SYNCED, env->id, SIM_NOBODY, status, 0, token, records);
     sim_faults_call(env, SIM_CALL_SYNC, true, SIM_NOBODY);

@@ -31,7 +31,7 @@ void sim_outside_sync(struct sim_env *env, uint64_t token, uint64_t size_bytes)
 
 void sim_outside_disk_error(struct sim_env *env)
 {
-    env->world->metrics.disk_errors++;
+    sim_faults_disk_error(env);
 }
 
 uint32_t sim_cpu_speed_ppm(const struct sim_env *env)

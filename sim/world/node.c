@@ -284,7 +284,7 @@ enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64
         return SIM_EIO;
     }
     if (status != SIM_OK) {
-        world->metrics.disk_errors++;
+        sim_faults_disk_error(env);
         return status;
     }
     sim_world_record(world, SIM_REC_WRITE, env->id, SIM_NOBODY, file, size_bytes + padding_bytes,

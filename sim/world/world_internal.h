@@ -468,6 +468,8 @@ void sim_faults_strike(struct sim_world *world); /* Begin the faults that are du
 void sim_fault_note(const struct sim_world *world, uint32_t fault, enum sim_miss miss);
 /* A node has started, and so has read the settings that administrators changed. */
 void sim_faults_booted(struct sim_world *world, uint32_t node);
+/* A request to the node's disk has failed. */
+void sim_faults_disk_error(struct sim_env *env);
 /* Keep an arriving message, if its link is held. */
 bool sim_faults_hold(struct sim_world *world, struct sim_message *m);
 /* Overlay every link change in force on the knobs of a link (called by net_link.c). False, with
