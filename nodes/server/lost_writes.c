@@ -2,8 +2,8 @@
  *
  * A list or a log must contain every acknowledged value. A register has lost each acknowledged
  * write that began after the write of its final value had ended. A read may be stale, so a write is
- * lost only if it is missing in several rounds of reads: from the leader if there is exactly one,
- * or else from every node.
+ * lost only if it is missing in rounds of reads that go on, ever more rarely, while `settle`
+ * lasts: from the leader if there is exactly one, or else from every node.
  *
  * The check holds only if every key was read, and if later writes have not hidden all those from
  * before the last time that a node went down. */
@@ -186,10 +186,13 @@ static void judge(struct kept *kept, struct sim_checker *checker, struct object 
     }
     object->tries += answered || object->tries > 0;
     object->answers += answered;
-    if (complete || (object->tries > ROUNDS * nodes && object->answers > ROUNDS)) {
+    const uint64_t now_ns = sim_checker_now_ns(checker);
+    const uint64_t next_ns = now_ns + ROUND_NS + (now_ns - object->missed.at_ns);
+    if (complete || (object->tries > ROUNDS * nodes && object->answers > ROUNDS &&
+                     next_ns >= sim_checker_end_ns(checker))) {
         conclude(kept, checker, object);
     } else if (object->tries > 1 && (object->tries - 1) % nodes == 0) {
-        object->next_ns = sim_checker_now_ns(checker) + ROUND_NS;
+        object->next_ns = next_ns;
     }
 }
 

@@ -281,13 +281,16 @@ static void server_ended(struct server *server, struct sim_env *env, const char 
         return;
     }
     sim_narrate(env, text);
-    if (!excused && (server->started || sim_boots(env) == 1)) {
-        memcpy(server->crash, text, sizeof text);
-        return;
-    }
-    if (!excused) {
+    if (excused && !server->terminating) {
+        sim_note(env,
+                 "A server's exit did not count as a crash, because it followed a disk error.");
+    } else if (!excused && !server->started && sim_boots(env) > 1 &&
+               sim_is_checked(env, "starts_again")) {
         sim_observe(env, SIM_NOBODY,
                     &(struct server_observation){SERVER_START_FAILED, .text = text});
+    } else if (!excused) {
+        memcpy(server->crash, text, sizeof text);
+        return;
     }
     sim_exit(env);
 }

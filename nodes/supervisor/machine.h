@@ -82,8 +82,8 @@ bool machine_is_syncing(const struct machine *machine);
 /* The unfinished line of a program's standard output; NULL if there is none. */
 const char *machine_half_line(struct machine *machine, uint32_t program);
 
-/* Has a call failed because of a disk fault (EIO, ENOSPC) since this was last asked? Always true
- * after a boot that damaged a file, which a program may read at any time. */
+/* Has a call failed because of a disk fault (EIO, ENOSPC), or read a damaged file, since this was
+ * last asked? Always true once such a file is mapped, because reads of memory cannot be seen. */
 bool machine_disk_failed(struct machine *machine);
 
 /* Hand the first program of the node with that name to gdb (debugger.h), and return when gdb

@@ -18,6 +18,9 @@ struct sim_product {
 const struct sim_node_kind *sim_own_kind(const struct sim_env *env);
 uint32_t sim_boots(const struct sim_env *env);
 
+/* Is the check of this name on for the node's group? */
+bool sim_is_checked(const struct sim_env *env, const char *check);
+
 /* The time until the run fails for lack of progress; SIM_NEVER if it cannot fail so. */
 uint64_t sim_progress_due_ns(const struct sim_env *env);
 

@@ -15,6 +15,12 @@ uint32_t sim_boots(const struct sim_env *env)
     return env->incarnation;
 }
 
+bool sim_is_checked(const struct sim_env *env, const char *check)
+{
+    const struct sim_plan *plan = env->world->plan;
+    return sim_plan_check(plan, env->plan->group, sim_check_meant(plan, env->plan->group, check));
+}
+
 uint64_t sim_progress_due_ns(const struct sim_env *env)
 {
     const struct sim_world *world = env->world;

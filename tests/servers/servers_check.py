@@ -157,6 +157,21 @@ def test_a_disk_error_does_not_excuse_a_segmentation_fault():
     assert run(toy("segfaults_at_errors", faults=faults), code=1)["verdicts"]["crash_free"] == "violated"
 
 
+def test_a_damaged_file_excuses_an_exit_only_after_it_was_read():
+    for read, wait, code in (("file.read()", 1, 0), ("file.read()", 3, 1), ("", 1, 1),
+                             ("mapped = mmap.mmap(file.fileno(), 1)", 3, 0)):
+        Path("reads.py").write_text(
+            "import mmap, os, socket, time\nlistener = socket.create_server(('', 1))\n"
+            "file = open('a', 'ab+', 0)\nif not file.tell():\n"
+            "    file.write(b'data')\n    os.sync()\n    time.sleep(99)\n"
+            f"time.sleep(3)\nfile.seek(0)\n{read}\ntime.sleep({wait})\nos._exit(1)\n")
+        file = scenario({"command": "/usr/bin/python3 -BS {product}/reads.py"}, faults=POWER_CUT,
+                        duration="10s", checks=["crash_free"])
+        text = fallacy("run", file, "--trust", "--set", 'nodes[0].host={"disk": {"corrupt": "100%"}}',
+                       code=code)
+        assert "exited with code 1" in text and ("followed a disk error" in text) == (code == 0), text
+
+
 def upgrade(settings, faults=POWER_CUT):
     config = {"product": TOY, "binary": "/usr/bin/python3",
               "command": "{binary} -B -S {product}/toy_server.py"}
@@ -196,6 +211,18 @@ def test_a_server_that_fails_at_a_restart_does_not_start_again():
     result = run(toy("fails_at_restart", faults=POWER_CUT), code=1)
     assert result["details"]["starts_again"].endswith("panic: cannot read the log"), result
     assert result["verdicts"]["crash_free"] == "holds"
+
+
+def test_a_failed_restart_is_a_crash_if_no_other_check_judges_it():
+    result = run(toy("fails_at_restart", faults=POWER_CUT, checks=["crash_free", "linearizable"]), code=1)
+    assert result["details"]["crash_free"].endswith("panic: cannot read the log"), result
+
+
+def test_an_expected_violation_does_not_cover_a_failed_restart():
+    keys = {"faults": POWER_CUT, "expect": {"linearizable": "violated"}}
+    run(toy("applies_late", **keys))
+    checks = run(toy("applies_late fails_at_restart", **keys), code=1)["checks"]
+    assert [check["name"] for check in checks if not check["met"]] == ["starts_again"], checks
 
 
 def test_a_server_that_hangs_at_a_restart_does_not_start_again():

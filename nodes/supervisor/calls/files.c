@@ -69,6 +69,7 @@ static long read_inode(struct thread *t, struct file *file, struct transfer *tra
     }
     const uint64_t offset = transfer->offset < 0 ? file->offset : (uint64_t)transfer->offset;
     const int real = disk_file(m->disk, file->inode, false);
+    m->disk->failed |= file->inode->corrupted;
     while (t->done_bytes < transfer->size_bytes) {
         const size_t wanted = smaller(transfer->size_bytes - t->done_bytes, TRANSFER_BYTES);
         const ssize_t got = pread(real, m->buffer, wanted, (off_t)(offset + t->done_bytes));

@@ -63,6 +63,7 @@ static long map_inode(struct thread *t, struct inode *inode, int access, uint64_
     if (real < 0) {
         return real;
     }
+    m->disk->corrupted |= inode->corrupted;
     a[4] = (uint64_t)real;
     const long address = guest_call(&t->guest, SYS_mmap, a);
     (void)guest_call(&t->guest, SYS_close, (uint64_t[6]){(uint64_t)real});

@@ -141,7 +141,7 @@ static void corrupt(struct disk *disk)
     }
     if (chosen) {
         bytes_corrupt(disk, chosen);
-        disk->corrupted = true;
+        chosen->corrupted = true;
     }
 }
 

@@ -67,6 +67,7 @@ struct inode {
     uint64_t dirtied_ns; /* When it first differed from `durable`. */
     bool differs;        /* It may differ from `durable`. */
     bool mapped;         /* Programs may change it without a system call. */
+    bool corrupted;      /* A fault has flipped one of its bits. */
 };
 
 struct disk {
@@ -81,7 +82,7 @@ struct disk {
     uint64_t written_back_ns;
     uint64_t wall_ns; /* For the times of files; the machine sets it. */
     bool failed;      /* A call has failed because of a fault, and the node has not been told. */
-    bool corrupted;   /* A bit was flipped at the latest boot. */
+    bool corrupted;   /* A corrupted file has been mapped since the latest boot. */
 };
 
 /* Zeroed; asserts that there is memory. */

@@ -33,7 +33,7 @@ for line in connection.makefile("rb"):
         panic("index out of range")
     if value:
         print("write", value[0].decode(), flush=True)
-        unapplied.append((time.monotonic() + (1.5 if "applies_late" in defects else 0), key, value[0]))
+        unapplied.append((time.monotonic() + (10 if "applies_late" in defects else 0), key, value[0]))
         os.write(file, b"%s %s\n" % (key, value[0]))
         if "does_not_sync" not in defects:
             try:
