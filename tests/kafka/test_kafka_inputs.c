@@ -406,6 +406,7 @@ Test(kafka_inputs, reads_a_script_as_a_shell_does)
         {"until kafka-topics.sh --list; do sleep 1; done &&\n timeout 9 /bin/" CREATE "b\n",
          "2 topics"},
         {"bash -o pipefail -c '" CREATE "b; " CREATE "c'\n", "3 topics"},
+        {"echo a | kafka-console-producer.sh --topic a\n", "1 topic"},
         {"exit 0\n" CREATE "b\n", "1 partition of 1 topic"},
         {CREATE "a --if-not-exists --partitions 9\n", "1 partition of 1 topic"},
         {"kafka-topics --alter --topic a --partitions 9\n", "9 partitions of 1 topic"},
@@ -456,6 +457,7 @@ Test(kafka_inputs, names_each_part_of_a_script_that_it_does_not_understand)
         {ALTER "--topic b --add-config min.insync.replicas=3\n", "no earlier command creates"},
         {ALTER "--topic a --add-config-file hunter2\n", "options that the import cannot apply"},
         {CREATE "b --replica-assignment 1001:1002:1003\n", "only the size"},
+        {"echo a | kafka-console-producer.sh --topic b\n", "unknown topic"},
         {"/scripts/init.sh hunter2\n", "runs a command"},
         {"x=$$(" CREATE "b)\n", "runs a command"},
         {"sh <<END\nhunter2\nEND\n", "runs a command"},
@@ -472,6 +474,41 @@ Test(kafka_inputs, names_each_part_of_a_script_that_it_does_not_understand)
                           "1001 Replicas: 1001,1002,1003 Isr: 1001,1002,1003\n");
     EXPECT_EXIT(0, GIVEN " $D/listing");
     EXPECT_EXIT(0, WHAT_IF " --fail-on loss");
+    shell("sed -i 's/Topic: a/Topic: other/' $D/listing");
+    EXPECT_EXIT(0, GIVEN " $D/listing");
+    EXPECT_EXIT(1, WHAT_IF " --fail-on loss", "line 2 of the script");
+}
+
+Test(kafka_inputs, names_the_services_and_resources_that_it_cannot_read)
+{
+#define RESOURCE SERVICE "---\napiVersion: kafka.strimzi.io/v1\nmetadata: {name: a}\n"
+    static const char *const cases[][2] = {
+        {SERVICE "  i: {build: ./kafka-init}\n", "may create topics"},
+        {SERVICE "  i: {image: x, volumes: [./topics.sh:/a], command: sh /a}\n",
+         "may create topics"},
+        {SERVICE "  i: {image: x, environment: [A_REPLICATION_FACTOR=1]}\n", "may create topics"},
+        {SERVICE "  i: {build: ./shop}\n  j: {image: landoop/kafka-topics-ui}\n", NULL},
+        {SERVICE "  topics: {image: x, command: kafka-topics --create --topic b}\n", NULL},
+        {SERVICE "  i: {image: x, command: kafka-topics --create --topic b}\n"
+                 "  j: {image: x, command: kafka-topics --delete --topic b}\n",
+         "assumed to run first"},
+        {SERVICE "  j: {image: apache/kafka, scale: 0, environment: "
+                 "[KAFKA_CONTROLLER_QUORUM_VOTERS=1@k:1]}\n",
+         "0 replicas"},
+        {RESOURCE "kind: Kafkatopic\n", "the Kafkatopic in"},
+        {RESOURCE, "the resource in"},
+        {RESOURCE "kind: KafkaTopic\nspec: {min.insync.replicas: 3}\n", "no field"},
+        {RESOURCE "kind: KafkaUser\n", NULL},
+        {"replicaCount: 3\nconfig: |\n  num.io.threads=8\n", "Helm's values"},
+        {"broker.id=1\nlisteners=\nbroker.id=1\n", NULL},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        write_file("given", cases[i][0]);
+        EXPECT_EXIT(0, GIVEN, cases[i][1] ? cases[i][1] : "Wrote");
+        cr_expect_eq(has(CLUSTER_UNREAD), cases[i][1] != NULL, "%s", cases[i][0]);
+    }
+    write_file("given", SERVICE "    profiles: [full]\n");
+    EXPECT_EXIT(0, GIVEN, "assumed to run");
 }
 
 Test(kafka_inputs, finds_commands_wherever_an_input_has_them)

@@ -300,6 +300,7 @@ static bool take_topic(struct survey *s, struct cluster *c, const struct survey_
                              "up to 249 letters, digits, '.', '_' and '-'");
     }
     if (!cluster_topic(c, t->name)) {
+        s->listing_is_partial = true;
         if (!t->declared && s->listing.file) {
             SURVEY_ASSUME(s,
                           CLUSTER_UNREAD

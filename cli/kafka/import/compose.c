@@ -183,9 +183,43 @@ static bool take_server(const struct compose *c, const struct service *v)
     }
     survey_add_release(c->survey, v->release, v->at);
     name_mounts(c, v);
+    if (survey_number(replicas) == 0 && has_setting(v, "CONTROLLER_QUORUM_VOTERS")) {
+        SURVEY_ASSUME(c->survey,
+                      CLUSTER_UNREAD
+                      "the server in %s:%u has 0 replicas, but counts as running if it is a voter.",
+                      c->file, v->at.line);
+    } else if (yaml_tree_get(v->tree, "profiles")) {
+        SURVEY_ASSUME(c->survey, "Servers with a profile are assumed to run; otherwise import the "
+                                 "output of `docker compose config`.");
+    }
     return survey_number(replicas) == 0 ||
            variables_configure(c->survey, &v->variables, v->image,
                                (uint32_t)survey_number(replicas), v->at);
+}
+
+static bool suggests_topics(const char *text)
+{
+    return !strstr(text, "-ui") &&
+           (strstr(text, "topic") ||
+            (strstr(text, "kafka") && (strstr(text, "init") || strstr(text, "setup"))));
+}
+
+/* A service's own program is not known, but its names, mounts and variables may show its purpose.
+ */
+static bool may_create_topics(const struct service *v)
+{
+    static const char *const keys[] = {"image",   "build",   "build context",  "build dockerfile",
+                                       "volumes", "extends", "extends service"};
+    bool found = suggests_topics(v->tree->string);
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        for (const cJSON *item = first_of(v->tree, keys[i]); item; item = next_of(item)) {
+            found |= suggests_topics(yaml_tree_text(item, cJSON_IsObject(item) ? "source" : ""));
+        }
+    }
+    for (uint32_t i = 0; i < v->variables.count; i++) {
+        found |= strstr(v->variables.items[i].key, "REPLICATION_FACTOR") != NULL;
+    }
+    return found;
 }
 
 static bool read_service(const struct compose *c, const cJSON *tree, bool *found)
@@ -206,11 +240,12 @@ static bool read_service(const struct compose *c, const cJSON *tree, bool *found
     } else if (good && is_server(&v)) {
         good = take_server(c, &v);
         *found = true;
-    } else if (extends && (v.command.names_all || strstr(base, "topic"))) {
+    } else if (v.command.names_all ? extends != NULL
+                                   : (extends || !v.command.runs_tools) && may_create_topics(&v)) {
         SURVEY_ASSUME(c->survey,
-                      CLUSTER_UNREAD
-                      "%s:%d extends a service that may create topics; " SURVEY_ADD_LISTING ".",
-                      c->file, extends->valueint);
+                      CLUSTER_UNREAD "the service in %s:%u may create topics; " SURVEY_ADD_LISTING
+                                     ".",
+                      c->file, v.at.line);
     }
     free(v.variables.items);
     return good;

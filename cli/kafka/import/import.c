@@ -218,11 +218,10 @@ static void add_consumers(cJSON *root, const struct cluster *c, struct survey *s
         const uint32_t members = listed[g] ? 0 : list_topics(c, g, listed, topics);
         consumers += members;
         if (consumers > CONSUMERS_MAX || (members > 0 && groups == GROUPS_MAX)) {
-            SURVEY_ASSUME(
-                s,
-                CLUSTER_UNREAD
-                "there are too many consumer groups, so %s and those after it are left out.",
-                c->groups[g].name);
+            SURVEY_ASSUME(s,
+                          CLUSTER_UNREAD "there are too many consumer groups, so %s and those "
+                                         "after it are left out; list fewer, or none.",
+                          c->groups[g].name);
             break;
         }
         if (!listed[g]) {
@@ -291,8 +290,9 @@ static const char *assumptions_of(struct survey *s)
     const char *text = NULL;
     for (uint32_t i = 0; i < s->assumptions.count; i++) {
         const char *line = s->assumptions.items[i];
-        const bool is_settled = (s->listing.text && strstr(line, SURVEY_ADD_LISTING)) ||
-                                (s->has_log && strstr(line, SURVEY_ADD_LOG));
+        const bool is_settled =
+            (s->listing.text && !s->listing_is_partial && strstr(line, SURVEY_ADD_LISTING)) ||
+            (s->has_log && strstr(line, SURVEY_ADD_LOG));
         if (!is_settled || !survey_starts(line, CLUSTER_UNREAD)) {
             text = survey_print(s, "%s%s%s", text ? text : "", text ? "\n" : "", line);
         }

@@ -237,8 +237,15 @@ static bool read_properties(struct survey *s, const char *file, char *text)
                      : errors_no_memory());
     for (size_t i = 0; good && i < properties.count; i++) {
         const struct property *p = &properties.items[i];
-        survey_add_pair(&pairs, p->key, properties_trimmed(p),
-                        (struct survey_place){file, p->line});
+        const char *value = properties_trimmed(p);
+        /* Such a line opens a mapping or a block of YAML. */
+        if (!strchr(p->key, '.') && !survey_is_key(p->key) && strchr("|>", *value)) {
+            SURVEY_ASSUME(s,
+                          CLUSTER_UNREAD "%s is read as properties, but seems to have nested keys, "
+                                         "as Helm's values do; " SURVEY_ADD_LOG ".",
+                          file);
+        }
+        survey_add_pair(&pairs, p->key, value, (struct survey_place){file, p->line});
     }
     good = good && survey_configure(s, &pairs,
                                     (struct survey_scope){survey_id(&pairs), SURVEY_STATIC, false});
@@ -261,7 +268,7 @@ static bool read_documents(struct survey *s, const char *file, const char *text)
             return errors_in(file, 0,
                              "this is an input of `fallacy kafka plan`: --log-dirs takes the sizes "
                              "of partitions, and the step `reassign FILE` takes a reassignment");
-        } else if (yaml_tree_get(document, "kind")) {
+        } else if (yaml_tree_get(document, "kind") || yaml_tree_get(document, "apiVersion")) {
             strimzi_collect(s, file, document, &found);
         } else {
             good = good && compose_read(s, file, document, &found);

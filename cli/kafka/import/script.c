@@ -5,12 +5,9 @@
 
 #include <stdlib.h>
 
-#include "scenarios/src/values/suggest.h"
-
 #define OPERATORS ";&|()<>\n"
 #define COMPUTED "$`*?{"
 #define NESTING_MAX 4
-#define IS_ONE_OF(word, ...) suggest_is_listed((const char *const[]){__VA_ARGS__, NULL}, word)
 
 /* ---- Words --------------------------------------------------------------------------------- */
 
@@ -166,6 +163,9 @@ static void change_topic(struct script *p, struct call *c)
         return;
     }
     topic->deleted = *c->action == 'd';
+    if (topic->deleted && (topic->at.file != p->at.file || topic->at.line != p->at.line)) {
+        leave_out(p, "deletes a topic of another script, which is assumed to run first");
+    }
     if (c->topic.partitions > topic->partitions) {
         topic->partitions = c->topic.partitions;
     }
@@ -217,7 +217,7 @@ static void apply_call(struct script *p, struct call *c, bool is_certain)
 static const char *const harmless[] = {
     ":", "[", "[[", "break", "case", "cat", "cd", "continue", "cub", "date", "echo", "exit", "export",
     "false", "for", "grep", "head", "kafka-acls", "kafka-broker-api-versions", "kafka-cluster",
-    "kafka-console-consumer", "kafka-console-producer", "kafka-consumer-groups", "kafka-storage",
+    "kafka-console-consumer", "kafka-consumer-groups", "kafka-storage",
     "ls", "mkdir", "nc", "printf", "seq", "set", "sleep", "tail", "test", "true", "wait", "wc",
     "zookeeper-server-start", NULL};
 /* clang-format on */
@@ -300,10 +300,14 @@ static void read_command(struct script *p, char **first, char **end, bool is_cer
         p->starts |= starts || strstr(*other, "kafka-server-start") || strstr(*other, "/run");
         p->runs_tools |= strstr(*other, "kafka-topics") || strstr(*other, "kafka-con");
     }
-    if (IS_ONE_OF(program, "kafka-topics", "kafka-configs")) {
+    if (IS_ONE_OF(program, "kafka-topics", "kafka-configs", "kafka-console-producer")) {
         struct call call = {.action = "", .type = "", .topic.at = p->at};
         read_call(&call, word + 1, end);
-        apply_call(p, &call, is_certain);
+        if (!strstr(program, "producer")) {
+            apply_call(p, &call, is_certain);
+        } else if (call.name && !survey_topic(p->survey, call.name)) {
+            leave_out(p, "writes to an unknown topic, which may create it");
+        }
         free(call.topic.configs.items);
     } else if ((starts && p->is_server) || suggest_is_listed(harmless, program)
                    ? mention_change(first, end, true) || (writes && p->is_server)

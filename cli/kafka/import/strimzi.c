@@ -48,25 +48,27 @@ void strimzi_collect(struct survey *s, const char *file, const cJSON *document, 
 {
     const cJSON *items = yaml_tree_get(document, "items"); /* As kubectl prints several. */
     const char *kind = yaml_tree_text(document, "kind");
-    const bool is_ours = is_kind(document, "Kafka") || is_kind(document, "KafkaNodePool") ||
-                         is_kind(document, "KafkaTopic");
+    const bool is_ours = IS_ONE_OF(kind, "Kafka", "KafkaNodePool", "KafkaTopic");
     YAML_TREE_EACH (item, items, "") {
         strimzi_collect(s, file, item, found);
     }
-    if (survey_starts(yaml_tree_text(document, "apiVersion"), "kafka.strimzi.io/") && is_ours) {
+    const bool of_strimzi =
+        survey_starts(yaml_tree_text(document, "apiVersion"), "kafka.strimzi.io/");
+    const bool may_matter = of_strimzi
+                                ? !IS_ONE_OF(kind, "KafkaUser", "KafkaBridge", "KafkaRebalance")
+                                : IS_ONE_OF(kind, "Job", "StatefulSet", "Deployment", "Pod") &&
+                                      has_kafka_image(document);
+    if (of_strimzi && is_ours) {
         struct survey_resource *resource =
             cluster_append((void *)&s->resources, &s->resource_count, sizeof *resource);
         *resource = (struct survey_resource){file, document};
         *found = true;
-    } else if (is_ours || (!items &&
-                           (is_kind(document, "Job") || is_kind(document, "StatefulSet") ||
-                            is_kind(document, "Deployment") || is_kind(document, "Pod")) &&
-                           has_kafka_image(document))) {
-        s->unread_kind = kind;
+    } else if (is_ours || (!items && may_matter)) {
+        s->unread_kind = *kind ? kind : "resource";
         SURVEY_ASSUME(s,
                       CLUSTER_UNREAD
                       "the %s in %s:%d may run Kafka or create topics; " SURVEY_ADD_LISTING ".",
-                      kind, file, document->valueint);
+                      s->unread_kind, file, document->valueint);
     } else if (is_kind(document, "StatefulSet") && !s->unread_kind) {
         s->unread_kind = kind;
     }
@@ -107,6 +109,13 @@ static bool read_topic(struct survey *s, const struct survey_resource *r)
     struct survey_topic *topic =
         survey_add_topic(s, *name ? name : name_of(r), yaml_tree_place(r->file, r->tree));
     topic->declared = true;
+    YAML_TREE_EACH (item, spec, "") {
+        if (!item->string ||
+            !IS_ONE_OF(item->string, "topicName", "partitions", "replicas", "config")) {
+            SURVEY_ASSUME(s, CLUSTER_UNREAD "%s:%d is no field of a KafkaTopic.", r->file,
+                          item->valueint);
+        }
+    }
     read_config(r->file, spec, &topic->configs);
     return read_count(r->file, spec, "partitions", 1, true, &topic->partitions) &&
            read_count(r->file, spec, "replicas", 1, true, &topic->replicas);

@@ -16,11 +16,13 @@
 #include <cjson/cJSON.h>
 
 #include "cli/kafka/cluster/cluster.h"
+#include "scenarios/src/values/suggest.h"
 
 #define SURVEY_ALL (-1) /* In place of a server's id: every server. */
 #define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)
 #define SURVEY_ADD_LISTING "add the output of `kafka-topics.sh --describe`"
 #define SURVEY_ADD_LOG "add a broker's log, which has all its settings"
+#define IS_ONE_OF(word, ...) suggest_is_listed((const char *const[]){__VA_ARGS__, NULL}, word)
 #define VARIABLE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 
 /* If the lines of a file suggest several formats, the first of these is taken. */
@@ -139,6 +141,7 @@ struct survey { /* Start with all zero but `read_file`. */
     int32_t live_ids[KAFKA_BROKERS_MAX]; /* The brokers that kcat lists. */
     uint32_t live_count;
     bool has_configuration;  /* Of some server. */
+    bool listing_is_partial; /* It lacks a topic of another input. */
     bool has_log;            /* With all settings of a broker. */
     const char *unread_kind; /* Of the last Kubernetes resource that may run Kafka. */
     struct survey_list sets; /* The values of --set that have a path in the scenario. */
