@@ -42,6 +42,7 @@ struct sim_alias {
 struct sim_dialect {
     const char *setting;     /* A choice, whose second value is this implementation. */
     const char *const *keys; /* As `keys` below, but only those that the first one lacks. */
+    const char *first_mark;  /* A file is the first one's if some value begins with this. */
 };
 
 /* All members but `review` may be NULL. */

@@ -131,10 +131,10 @@ Test(kafka_brokers, keys_that_kafka_ignores_are_listed_without_a_piece_of_a_secr
         const char *sets[SETS_MAX];
     } cases[] = {
         {"acks=all\nsession.timeout.ms=45000\nschema.registry.url=https://u:hunter2@h\n",
-         "session.timeout.ms, schema.registry.url",
+         "session.timeout.ms (in a kafka_producer), schema.registry.url",
          {PRODUCER "producer.properties=s.properties"}},
         {"acks=all\nldap.java.naming.provider.url=x\n",
-         "acks, ldap.java.naming.provider.url",
+         "acks (in a kafka_broker), ldap.java.naming.provider.url",
          {BROKER "server.properties=s.properties"}},
         {"sasl.jaas.config=Module required\nhunter2AbC+/\nmy.hunter2\n",
          "sasl.jaas.config, s.properties:2, s.properties:3",
@@ -142,6 +142,10 @@ Test(kafka_brokers, keys_that_kafka_ignores_are_listed_without_a_piece_of_a_secr
         {"message.timeout.ms=1\n",
          "message.timeout.ms",
          {PRODUCER "producer.properties=s.properties", PRODUCER "client.library=java"}},
+        {"message.timeout.ms=1\nkey.serializer=org.apache.kafka.A\n",
+         "message.timeout.ms, key.serializer",
+         {PRODUCER "producer.properties=s.properties"}},
+        {"ack=1\n", "ack (did you mean 'acks'?)", {PRODUCER "producer.properties=s.properties"}},
         {"", "schema.registry.url", {PRODUCER "schema.registry.url=x"}},
     };
     struct scenario s;

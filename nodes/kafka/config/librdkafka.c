@@ -33,7 +33,7 @@ static const char *const keys[] = {
     "topic.metadata.refresh.sparse", NULL};
 /* clang-format on */
 
-const struct sim_dialect kafka_librdkafka = {"client.library", keys};
+const struct sim_dialect kafka_librdkafka = {"client.library", keys, "org.apache.kafka."};
 
 const struct sim_alias kafka_client_aliases[] = {
     {"auto.commit.enable", NULL, "enable.auto.commit"},

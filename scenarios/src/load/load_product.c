@@ -19,6 +19,7 @@ struct product { /* The state while one group is loaded or reviewed. */
     struct json_at nodes;
     struct json_at config;
     char dialect_key[64]; /* The first that only the dialect has; empty: none. */
+    bool has_first_mark;  /* The group's file has the dialect's `first_mark`. */
 };
 
 /* ---- Keys that are no settings ------------------------------------------------------------- */
@@ -43,8 +44,8 @@ static void note_without_effect(struct load *l, const char *key)
 }
 
 /* A product ignores the keys that it does not know, such as those of plug-ins and of its other
- * programs. In its own file, only a typo in a key that the model has is refused. `kind`: also
- * suggest its settings; may be NULL, like `property`. */
+ * programs. In its own file, only a typo in a key that the model has is refused, and in a client's
+ * file not even that. `kind`: also suggest its settings; may be NULL, like `property`. */
 static void other_key(struct load *l, const struct json_at *at, const char *key,
                       const char *const *known, const struct sim_node_kind *kind,
                       const struct property *property)
@@ -75,12 +76,18 @@ static void other_key(struct load *l, const struct json_at *at, const char *key,
     const bool is_near = suggestion.nearest && suggestion.distance <= PROPERTIES_TYPO_MAX;
     const bool is_typo = is_near && known && properties_lists(known, suggestion.nearest) &&
                          sim_setting_named(kind, suggestion.nearest) != SIM_NOBODY;
-    if (property
-            ? is_typo && !load_owner_of_setting(key)
-            : !dialect || is_near || !properties_may_print(key) || load_owner_of_setting(key)) {
+    const bool is_of_another = load_owner_of_setting(key);
+    char text[160];
+    if (property ? is_typo && !is_of_another && !dialect
+                 : !dialect || is_near || !properties_may_print(key) || is_of_another) {
         load_unknown_setting(l, at, kind, &suggestion);
-    } else if (!property || load_owner_of_setting(key) ||
-               (properties_may_print(key) && *property->value)) {
+    } else if (is_of_another) {
+        (void)snprintf(text, sizeof text, "%s (in a %s)", key, kind->name);
+        note_without_effect(l, text);
+    } else if (is_typo) {
+        (void)snprintf(text, sizeof text, "%s (did you mean '%s'?)", key, suggestion.nearest);
+        note_without_effect(l, text);
+    } else if (!property || (properties_may_print(key) && *property->value)) {
         note_without_effect(l, key);
     } else { /* The line may be the rest of a password. */
         char place[sizeof l->within];
@@ -192,14 +199,14 @@ static bool is_of_dialect(const struct product *p, const char *key)
     return c->dialect && properties_lists(c->dialect->keys, key) && !properties_lists(c->keys, key);
 }
 
-/* Does the scenario itself choose the first implementation? */
+/* Does the scenario, or else its file, choose the first implementation? */
 static bool rules_out_dialect(const struct product *p)
 {
     const struct sim_node_kind *kind = p->node->kind;
     const struct sim_setting *row =
         &kind->settings[sim_setting_named(kind, kind->configuration->dialect->setting)];
     const char *choice = cJSON_GetStringValue(cJSON_GetObjectItem(p->config.json, row->name));
-    return choice && strcasecmp(choice, row->choices[0]) == 0;
+    return choice ? strcasecmp(choice, row->choices[0]) == 0 : p->has_first_mark;
 }
 
 static void note_dialect(struct product *p, const char *key)
@@ -291,6 +298,12 @@ static void load_file(struct product *p, const struct json_at *at)
         l->out_of_memory |= !properties.bad_line;
         load_error(l, at, "%.80s:%u: \\u needs four hexadecimal digits", name,
                    (unsigned)properties.bad_line);
+    }
+    const struct sim_dialect *dialect = p->node->kind->configuration->dialect;
+    p->has_first_mark = false;
+    for (size_t i = 0; dialect && i < properties.count; i++) {
+        p->has_first_mark |= strncmp(properties.items[i].value, dialect->first_mark,
+                                     strlen(dialect->first_mark)) == 0;
     }
     for (size_t i = 0; i < properties.count; i++) {
         snprintf(l->within, sizeof l->within, "%.80s:%u: ", name,
