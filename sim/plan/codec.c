@@ -29,49 +29,32 @@ static uint8_t *give(struct sim_codec *c, size_t count)
     return p;
 }
 
+/* An integer of `size_bytes`: writes `value` and returns it, or returns what it reads. */
+static uint64_t io_integer(struct sim_codec *c, uint64_t value, size_t size_bytes)
+{
+    uint8_t bytes[8];
+    sim_put64(bytes, sim_codec_reads(c) ? 0 : value);
+    const uint8_t *from = sim_codec_reads(c) ? take(c, size_bytes) : bytes;
+    uint8_t *to = sim_codec_reads(c) ? bytes : give(c, size_bytes);
+    if (from && to) {
+        memcpy(to, from, size_bytes);
+    }
+    return sim_get64(bytes);
+}
+
 void sim_codec_u64(struct sim_codec *c, uint64_t *value)
 {
-    if (sim_codec_reads(c)) {
-        const uint8_t *p = take(c, 8);
-        *value = p ? sim_get64(p) : 0;
-        return;
-    }
-    uint8_t *p = give(c, 8);
-    if (p) {
-        sim_put64(p, *value);
-    }
+    *value = io_integer(c, *value, 8);
 }
 
 void sim_codec_u32(struct sim_codec *c, uint32_t *value)
 {
-    if (sim_codec_reads(c)) {
-        const uint8_t *p = take(c, 4);
-        *value = p ? sim_get32(p) : 0;
-        return;
-    }
-    uint8_t *p = give(c, 4);
-    if (p) {
-        sim_put32(p, *value);
-    }
-}
-
-static void sim_codec_u8(struct sim_codec *c, uint8_t *value)
-{
-    if (sim_codec_reads(c)) {
-        const uint8_t *p = take(c, 1);
-        *value = p ? *p : 0;
-        return;
-    }
-    uint8_t *p = give(c, 1);
-    if (p) {
-        *p = *value;
-    }
+    *value = (uint32_t)io_integer(c, *value, 4);
 }
 
 void sim_codec_bool(struct sim_codec *c, bool *value)
 {
-    uint8_t byte = *value;
-    sim_codec_u8(c, &byte);
+    const uint64_t byte = io_integer(c, *value, 1);
     if (byte > 1) {
         sim_codec_fail(c, SIM_EINVAL);
     }
@@ -81,8 +64,7 @@ void sim_codec_bool(struct sim_codec *c, bool *value)
 /* Two's complement on every target, converted without overflow. */
 void sim_codec_i64(struct sim_codec *c, int64_t *value)
 {
-    uint64_t bits = (uint64_t)*value;
-    sim_codec_u64(c, &bits);
+    const uint64_t bits = io_integer(c, (uint64_t)*value, 8);
     *value = bits <= INT64_MAX ? (int64_t)bits : -(int64_t)(UINT64_MAX - bits) - 1;
 }
 
@@ -107,15 +89,13 @@ static void io_characters(struct sim_codec *c, char *text, uint32_t length, size
 
 void sim_codec_name(struct sim_codec *c, char name[SIM_NAME_MAX])
 {
-    uint8_t length = sim_codec_reads(c) ? 0 : (uint8_t)strlen(name);
-    sim_codec_u8(c, &length);
+    const uint32_t length = (uint32_t)io_integer(c, sim_codec_reads(c) ? 0 : strlen(name), 1);
     io_characters(c, name, length, SIM_NAME_MAX);
 }
 
 void sim_codec_text(struct sim_codec *c, char *text, size_t size_bytes)
 {
-    uint32_t length = sim_codec_reads(c) ? 0 : (uint32_t)strlen(text);
-    sim_codec_u32(c, &length);
+    const uint32_t length = (uint32_t)io_integer(c, sim_codec_reads(c) ? 0 : strlen(text), 4);
     io_characters(c, text, length, size_bytes);
 }
 

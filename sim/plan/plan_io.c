@@ -42,7 +42,7 @@ void sim_io_dist(struct sim_codec *c, struct sim_dist *dist)
     }
 }
 
-void sim_io_selection(struct sim_codec *c, struct sim_selection *selection)
+static void io_selection(struct sim_codec *c, struct sim_selection *selection)
 {
     sim_codec_u32(c, &selection->count);
     if (selection->count > SIM_SELECTORS_MAX) {
@@ -77,20 +77,19 @@ static void io_knobs(struct sim_codec *c, const struct sim_knob *table, void *kn
     }
 }
 
+static void io_host(struct sim_codec *c, struct sim_host_knobs *knobs)
+{
+    io_knobs(c, sim_host_table, knobs);
+}
+
 static void io_link(struct sim_codec *c, struct sim_link_change *change)
 {
     sim_codec_u32(c, &change->fields);
     io_knobs(c, sim_link_table, &change->knobs);
 }
 
-static void io_value(struct sim_codec *c, struct sim_value *value)
-{
-    sim_codec_i64(c, &value->low);
-    sim_codec_i64(c, &value->high);
-}
-
 /* A kind by name; empty for none. */
-void sim_io_kind(struct sim_codec *c, const struct sim_node_kind **kind)
+static void io_kind(struct sim_codec *c, const struct sim_node_kind **kind)
 {
     char name[SIM_NAME_MAX] = "";
     if (!sim_codec_reads(c) && *kind) {
@@ -108,33 +107,37 @@ void sim_io_kind(struct sim_codec *c, const struct sim_node_kind **kind)
 
 /* Settings are stored by number, so a different count means a different version of the kind. The
  * models of products only append settings, so an older plan gets their defaults. */
-static void io_settings(struct sim_codec *c, struct sim_plan_node *node)
+static void io_settings(struct sim_codec *c, struct sim_plan_node *node,
+                        const struct sim_io_format *format)
 {
     const uint32_t expected = node->kind ? node->kind->setting_count : 0;
     uint32_t count = expected;
     sim_codec_u32(c, &count);
-    const bool older = count > 0 && count < expected && node->kind->configuration;
+    const bool older =
+        count < expected && (format->is_old || (count > 0 && node->kind->configuration));
     if ((count != expected && !older) || expected > SIM_SETTINGS_MAX) {
         sim_codec_fail(c, SIM_EINVAL);
         return;
     }
     for (uint32_t i = 0; i < count; i++) {
-        io_value(c, &node->settings[i]);
+        sim_codec_i64(c, &node->settings[i].low);
+        sim_codec_i64(c, &node->settings[i].high);
     }
     for (uint32_t i = count; i < expected; i++) {
         node->settings[i] = node->kind->settings[i].standard;
     }
 }
 
-static void io_node(struct sim_codec *c, struct sim_plan_node *node)
+static void io_node(struct sim_codec *c, struct sim_plan_node *node,
+                    const struct sim_io_format *format)
 {
     sim_codec_name(c, node->name);
-    sim_io_kind(c, &node->kind);
-    io_settings(c, node);
+    io_kind(c, &node->kind);
+    io_settings(c, node, format);
     sim_codec_u32(c, &node->group);
     sim_codec_u32(c, &node->zone);
     sim_codec_bool(c, &node->absent);
-    io_knobs(c, sim_host_table, &node->host);
+    format->host(c, &node->host);
     sim_codec_u64(c, &node->bugs);
 }
 
@@ -168,21 +171,28 @@ static void io_step(struct sim_codec *c, struct sim_script_step *step)
     sim_codec_u64(c, &step->expected);
 }
 
-static void io_fault(struct sim_codec *c, struct sim_fault *f)
+static void io_fault(struct sim_codec *c, struct sim_fault *f, const struct sim_io_format *format)
 {
     sim_codec_u32(c, &f->kind);
     sim_codec_u64(c, &f->at_ns);
     sim_codec_bool(c, &f->when.present);
-    sim_io_selection(c, &f->when.nodes);
-    sim_io_kind(c, &f->when.kind);
+    io_selection(c, &f->when.nodes);
+    if (!format->is_old) {
+        io_kind(c, &f->when.kind);
+    }
     sim_codec_u32(c, &f->when.fact);
     sim_codec_bool(c, &f->when.at_least);
     sim_codec_i64(c, &f->when.wanted);
     sim_codec_u64(c, &f->for_ns);
     sim_codec_u64(c, &f->every_ns);
     sim_codec_u32(c, &f->times);
-    sim_io_selection(c, &f->targets);
-    sim_io_selection(c, &f->peers);
+    io_selection(c, &f->targets);
+    io_selection(c, &f->peers);
+    format->fault_arguments(c, f);
+}
+
+static void io_fault_arguments(struct sim_codec *c, struct sim_fault *f)
+{
     if (sim_codec_reads(c)) {
         f->administrator = SIM_NOBODY;
     }
@@ -225,7 +235,7 @@ void sim_io_sizes(struct sim_codec *c, struct sim_plan *plan)
     plan->memory_bytes = (size_t)memory_bytes;
 }
 
-void sim_io_zones(struct sim_codec *c, struct sim_plan *plan)
+static void io_zones(struct sim_codec *c, struct sim_plan *plan)
 {
     uint32_t count = sim_codec_array(c, &plan->regions, &plan->region_count, SIM_ZONES_MAX,
                                      sizeof *plan->regions, 1);
@@ -255,83 +265,75 @@ void sim_io_zones(struct sim_codec *c, struct sim_plan *plan)
     }
 }
 
-void sim_io_groups(struct sim_codec *c, struct sim_plan *plan)
+static void io_members(struct sim_codec *c, struct sim_plan *plan,
+                       const struct sim_io_format *format)
 {
-    const uint32_t count = sim_codec_array(c, &plan->groups, &plan->group_count, SIM_NODES_MAX,
-                                           sizeof *plan->groups, 9);
+    uint32_t count = sim_codec_array(c, &plan->groups, &plan->group_count, SIM_NODES_MAX,
+                                     sizeof *plan->groups, 9);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->groups[i].name);
         sim_codec_u32(c, &plan->groups[i].first_node);
         sim_codec_u32(c, &plan->groups[i].node_count);
     }
-}
-
-void sim_io_script(struct sim_codec *c, struct sim_plan *plan)
-{
-    const uint32_t count = sim_codec_array(c, &plan->script, &plan->script_count, SIM_SCRIPT_MAX,
-                                           sizeof *plan->script, 44);
+    count = sim_codec_array(c, &plan->nodes, &plan->node_count, SIM_NODES_MAX, sizeof *plan->nodes,
+                            200);
+    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
+        io_node(c, &plan->nodes[i], format);
+    }
+    count = sim_codec_array(c, &plan->workloads, &plan->workload_count, SIM_NODES_MAX,
+                            sizeof *plan->workloads, 100);
+    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
+        format->workload(c, &plan->workloads[i]);
+    }
+    count = sim_codec_array(c, &plan->script, &plan->script_count, SIM_SCRIPT_MAX,
+                            sizeof *plan->script, 44);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_step(c, &plan->script[i]);
     }
 }
 
-static void io_members(struct sim_codec *c, struct sim_plan *plan)
+static void io_rules(struct sim_codec *c, struct sim_plan *plan, const struct sim_io_format *format)
 {
-    sim_io_groups(c, plan);
-    uint32_t count = sim_codec_array(c, &plan->nodes, &plan->node_count, SIM_NODES_MAX,
-                                     sizeof *plan->nodes, 200);
+    uint32_t count = sim_codec_array(c, &plan->links, &plan->link_count, SIM_LINK_RULES_MAX,
+                                     sizeof *plan->links, 100);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        io_node(c, &plan->nodes[i]);
+        io_selection(c, &plan->links[i].from);
+        io_selection(c, &plan->links[i].to);
+        sim_codec_bool(c, &plan->links[i].both_ways);
+        format->link(c, &plan->links[i].change);
     }
-    count = sim_codec_array(c, &plan->workloads, &plan->workload_count, SIM_NODES_MAX,
-                            sizeof *plan->workloads, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        io_workload(c, &plan->workloads[i]);
-    }
-    sim_io_script(c, plan);
-}
-
-void sim_io_administrators(struct sim_codec *c, struct sim_plan *plan)
-{
-    const uint32_t count = sim_codec_array(c, &plan->administrators, &plan->administrator_count,
-                                           SIM_ADMINISTRATORS_MAX, sizeof *plan->administrators, 1);
+    count = sim_codec_array(c, &plan->administrators, &plan->administrator_count,
+                            SIM_ADMINISTRATORS_MAX, sizeof *plan->administrators, 1);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->administrators[i]);
     }
-}
-
-void sim_io_fates(struct sim_codec *c, struct sim_plan *plan)
-{
-    const uint32_t count =
+    count = sim_codec_array(c, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX,
+                            sizeof *plan->faults, 50);
+    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
+        io_fault(c, &plan->faults[i], format);
+    }
+    count = sim_codec_array(c, &plan->swarm, &plan->swarm_count, SIM_SWARM_RULES_MAX,
+                            sizeof *plan->swarm, 100);
+    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
+        format->swarm(c, &plan->swarm[i]);
+    }
+    count =
         sim_codec_array(c, &plan->fates, &plan->fate_count, SIM_FATES_MAX, sizeof *plan->fates, 32);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_fate(c, &plan->fates[i]);
     }
 }
 
-static void io_rules(struct sim_codec *c, struct sim_plan *plan)
+void sim_io_arrays(struct sim_codec *c, struct sim_plan *plan, const struct sim_io_format *format)
 {
-    uint32_t count = sim_codec_array(c, &plan->links, &plan->link_count, SIM_LINK_RULES_MAX,
-                                     sizeof *plan->links, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        sim_io_selection(c, &plan->links[i].from);
-        sim_io_selection(c, &plan->links[i].to);
-        sim_codec_bool(c, &plan->links[i].both_ways);
-        io_link(c, &plan->links[i].change);
-    }
-    sim_io_administrators(c, plan);
-    count = sim_codec_array(c, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX,
-                            sizeof *plan->faults, 50);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        io_fault(c, &plan->faults[i]);
-    }
-    count = sim_codec_array(c, &plan->swarm, &plan->swarm_count, SIM_SWARM_RULES_MAX,
-                            sizeof *plan->swarm, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        io_swarm(c, &plan->swarm[i]);
-    }
-    sim_io_fates(c, plan);
-    count =
+    io_zones(c, plan);
+    io_members(c, plan, format);
+    io_rules(c, plan, format);
+}
+
+static void io_checks(struct sim_codec *c, struct sim_plan *plan)
+{
+    const uint32_t count =
         sim_codec_array(c, &plan->checks, &plan->check_count, UINT32_MAX, sizeof *plan->checks, 24);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_u32(c, &plan->checks[i].group);
@@ -391,6 +393,8 @@ static uint64_t magic_of(const struct sim_plan *plan)
 
 static void io_plan(struct sim_codec *c, struct sim_plan *plan)
 {
+    static const struct sim_io_format format = {io_host, io_workload, io_link, io_fault_arguments,
+                                                io_swarm};
     uint64_t magic = magic_of(plan);
     sim_codec_u64(c, &magic);
     if (magic == MAGIC_4) {
@@ -402,9 +406,8 @@ static void io_plan(struct sim_codec *c, struct sim_plan *plan)
     }
     plan->ends_all_faults = magic == MAGIC_16;
     sim_io_sizes(c, plan);
-    sim_io_zones(c, plan);
-    io_members(c, plan);
-    io_rules(c, plan);
+    sim_io_arrays(c, plan, &format);
+    io_checks(c, plan);
     io_texts(c, plan);
     if (magic != MAGIC) {
         io_ties(c, plan);

@@ -138,32 +138,6 @@ static void read_host(struct sim_codec *c, struct sim_host_knobs *k)
     sim_codec_u64(c, &k->dns_ttl_ns);
 }
 
-/* A kind may have gained settings, which follow the stored ones. */
-static void read_node(struct sim_codec *c, struct sim_plan_node *node)
-{
-    uint32_t stored = 0;
-    sim_codec_name(c, node->name);
-    sim_io_kind(c, &node->kind);
-    sim_codec_u32(c, &stored);
-    const uint32_t count = node->kind ? node->kind->setting_count : 0;
-    if (stored > count || count > SIM_SETTINGS_MAX) {
-        sim_codec_fail(c, SIM_EINVAL);
-        return;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        node->settings[i] = node->kind->settings[i].standard;
-        if (i < stored) {
-            sim_codec_i64(c, &node->settings[i].low);
-            sim_codec_i64(c, &node->settings[i].high);
-        }
-    }
-    sim_codec_u32(c, &node->group);
-    sim_codec_u32(c, &node->zone);
-    sim_codec_bool(c, &node->absent);
-    read_host(c, &node->host);
-    sim_codec_u64(c, &node->bugs);
-}
-
 static void read_workload(struct sim_codec *c, struct sim_workload *w)
 {
     sim_knobs_init(sim_client_table, w);
@@ -192,20 +166,8 @@ static void read_workload(struct sim_codec *c, struct sim_workload *w)
     sim_codec_bool(c, &w->scripted);
 }
 
-static void read_fault(struct sim_codec *c, struct sim_fault *f)
+static void read_fault_arguments(struct sim_codec *c, struct sim_fault *f)
 {
-    sim_codec_u32(c, &f->kind);
-    sim_codec_u64(c, &f->at_ns);
-    sim_codec_bool(c, &f->when.present);
-    sim_io_selection(c, &f->when.nodes);
-    sim_codec_u32(c, &f->when.fact);
-    sim_codec_bool(c, &f->when.at_least);
-    sim_codec_i64(c, &f->when.wanted);
-    sim_codec_u64(c, &f->for_ns);
-    sim_codec_u64(c, &f->every_ns);
-    sim_codec_u32(c, &f->times);
-    sim_io_selection(c, &f->targets);
-    sim_io_selection(c, &f->peers);
     sim_codec_u32(c, &f->shape);
     sim_codec_bool(c, &f->one_way);
     read_link(c, &f->link);
@@ -238,46 +200,6 @@ static void read_swarm(struct sim_codec *c, struct sim_swarm_rule *r)
     sim_io_dist(c, &r->amount);
     sim_codec_u32(c, &r->index);
     sim_codec_bool(c, &r->crash_majority);
-}
-
-static void read_members(struct sim_codec *c, struct sim_plan *plan)
-{
-    sim_io_groups(c, plan);
-    uint32_t count = sim_codec_array(c, &plan->nodes, &plan->node_count, SIM_NODES_MAX,
-                                     sizeof *plan->nodes, 200);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        read_node(c, &plan->nodes[i]);
-    }
-    count = sim_codec_array(c, &plan->workloads, &plan->workload_count, SIM_NODES_MAX,
-                            sizeof *plan->workloads, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        read_workload(c, &plan->workloads[i]);
-    }
-    sim_io_script(c, plan);
-}
-
-static void read_rules(struct sim_codec *c, struct sim_plan *plan)
-{
-    uint32_t count = sim_codec_array(c, &plan->links, &plan->link_count, SIM_LINK_RULES_MAX,
-                                     sizeof *plan->links, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        sim_io_selection(c, &plan->links[i].from);
-        sim_io_selection(c, &plan->links[i].to);
-        sim_codec_bool(c, &plan->links[i].both_ways);
-        read_link(c, &plan->links[i].change);
-    }
-    sim_io_administrators(c, plan);
-    count = sim_codec_array(c, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX,
-                            sizeof *plan->faults, 300);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        read_fault(c, &plan->faults[i]);
-    }
-    count = sim_codec_array(c, &plan->swarm, &plan->swarm_count, SIM_SWARM_RULES_MAX,
-                            sizeof *plan->swarm, 100);
-    for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
-        read_swarm(c, &plan->swarm[i]);
-    }
-    sim_io_fates(c, plan);
 }
 
 /* The format does not store whose fact a condition waits for: it is the first selected node's. */
@@ -316,12 +238,12 @@ static void complete(struct sim_codec *c, struct sim_plan *plan, uint64_t checks
 
 void sim_io_read_format_4(struct sim_codec *c, struct sim_plan *plan)
 {
+    static const struct sim_io_format format = {
+        read_host, read_workload, read_link, read_fault_arguments, read_swarm, .is_old = true};
     uint64_t checks_on = 0;
     sim_io_sizes(c, plan);
     sim_codec_u64(c, &checks_on);
-    sim_io_zones(c, plan);
-    read_members(c, plan);
-    read_rules(c, plan);
+    sim_io_arrays(c, plan, &format);
     if (c->status == SIM_OK) {
         complete(c, plan, checks_on);
     }
