@@ -8,24 +8,35 @@
 
 /* ---- Writing and reading ----------------------------------------------------------------- */
 
-static uint8_t *put(uint8_t *at, uint64_t value)
-{
-    sim_put64(at, value);
-    return at + 8;
-}
+struct writer {
+    uint8_t *bytes; /* NULL: only count. */
+    size_t size_bytes;
+};
 
-static uint8_t *put_block(uint8_t *at, const void *data, size_t size_bytes)
+static void put_bytes(struct writer *w, const void *data, size_t size_bytes)
 {
-    at = put(at, size_bytes);
-    if (size_bytes > 0) {
-        memcpy(at, data, size_bytes);
+    if (w->bytes && size_bytes > 0) {
+        memcpy(w->bytes + w->size_bytes, data, size_bytes);
     }
-    return at + size_bytes;
+    w->size_bytes += size_bytes;
 }
 
-static void seal(uint8_t *bytes, uint8_t *at, uint64_t salt)
+static void put(struct writer *w, uint64_t value)
 {
-    sim_put64(at, sim_mix64(sim_hash_bytes(bytes, (size_t)(at - bytes)) + salt));
+    put_bytes(w, &(uint64_t){sim_little64(value)}, sizeof value);
+}
+
+static void put_block(struct writer *w, const void *data, size_t size_bytes)
+{
+    put(w, size_bytes);
+    put_bytes(w, data, size_bytes);
+}
+
+/* Append the checksum, and return the size of the whole block. */
+static size_t seal(struct writer *w, uint64_t salt)
+{
+    put(w, w->bytes ? sim_mix64(sim_hash_bytes(w->bytes, w->size_bytes) + salt) : 0);
+    return w->size_bytes;
 }
 
 /* A reader of all but the checksum, bad from the start if that does not match. */
@@ -65,25 +76,15 @@ static void *copy_of(const uint8_t *bytes, size_t size_bytes)
 
 /* ---- Configurations ---------------------------------------------------------------------- */
 
-static size_t configuration_bytes(const struct raft_configuration *c)
+static void configuration_put(struct writer *w, const struct raft_configuration *c)
 {
-    size_t size_bytes = 8;
-    for (unsigned i = 0; i < c->n; i++) {
-        size_bytes += 24 + strlen(c->servers[i].address);
-    }
-    return size_bytes;
-}
-
-static uint8_t *configuration_put(uint8_t *at, const struct raft_configuration *c)
-{
-    at = put(at, c->n);
+    put(w, c->n);
     for (unsigned i = 0; i < c->n; i++) {
         const struct raft_server *server = &c->servers[i];
-        at = put(at, server->id);
-        at = put(at, (uint64_t)server->role);
-        at = put_block(at, server->address, strlen(server->address));
+        put(w, server->id);
+        put(w, (uint64_t)server->role);
+        put_block(w, server->address, strlen(server->address));
     }
-    return at;
 }
 
 /* On an error the reader is bad; the configuration must be closed either way. */
@@ -108,29 +109,19 @@ static void configuration_get(struct node_in *r, struct raft_configuration *c)
 
 /* ---- Messages ---------------------------------------------------------------------------- */
 
-static size_t append_bytes(const struct raft_append_entries *m)
+static void append_put(struct writer *w, const struct raft_append_entries *m)
 {
-    size_t size_bytes = 5 * 8;
-    for (unsigned i = 0; i < m->n_entries; i++) {
-        size_bytes += 24 + m->entries[i].buf.len;
-    }
-    return size_bytes;
-}
-
-static uint8_t *append_put(uint8_t *at, const struct raft_append_entries *m)
-{
-    at = put(at, m->term);
-    at = put(at, m->prev_log_index);
-    at = put(at, m->prev_log_term);
-    at = put(at, m->leader_commit);
-    at = put(at, m->n_entries);
+    put(w, m->term);
+    put(w, m->prev_log_index);
+    put(w, m->prev_log_term);
+    put(w, m->leader_commit);
+    put(w, m->n_entries);
     for (unsigned i = 0; i < m->n_entries; i++) {
         const struct raft_entry *entry = &m->entries[i];
-        at = put(at, entry->term);
-        at = put(at, entry->type);
-        at = put_block(at, entry->buf.base, entry->buf.len);
+        put(w, entry->term);
+        put(w, entry->type);
+        put_block(w, entry->buf.base, entry->buf.len);
     }
-    return at;
 }
 
 /* The entries and one batch that holds all their bytes, as the library wants them. */
@@ -176,14 +167,14 @@ static bool append_get(struct node_in *r, struct raft_append_entries *m)
     return count > 0 ? append_get_entries(r, m) : reader_done(r);
 }
 
-static uint8_t *install_put(uint8_t *at, const struct raft_install_snapshot *m)
+static void install_put(struct writer *w, const struct raft_install_snapshot *m)
 {
-    at = put(at, m->term);
-    at = put(at, m->last_index);
-    at = put(at, m->last_term);
-    at = put(at, m->conf_index);
-    at = configuration_put(at, &m->conf);
-    return put_block(at, m->data.base, m->data.len);
+    put(w, m->term);
+    put(w, m->last_index);
+    put(w, m->last_term);
+    put(w, m->conf_index);
+    configuration_put(w, &m->conf);
+    put_block(w, m->data.base, m->data.len);
 }
 
 static bool install_get(struct node_in *r, struct raft_install_snapshot *m)
@@ -202,13 +193,13 @@ static bool install_get(struct node_in *r, struct raft_install_snapshot *m)
     return true;
 }
 
-static uint8_t *vote_put(uint8_t *at, const struct raft_request_vote *m)
+static void vote_put(struct writer *w, const struct raft_request_vote *m)
 {
-    at = put(at, m->term);
-    at = put(at, m->candidate_id);
-    at = put(at, m->last_log_index);
-    at = put(at, m->last_log_term);
-    return put(at, (uint64_t)m->disrupt_leader | (uint64_t)m->pre_vote << 1);
+    put(w, m->term);
+    put(w, m->candidate_id);
+    put(w, m->last_log_index);
+    put(w, m->last_log_term);
+    put(w, (uint64_t)m->disrupt_leader | (uint64_t)m->pre_vote << 1);
 }
 
 static bool vote_get(struct node_in *r, struct raft_request_vote *m)
@@ -223,53 +214,38 @@ static bool vote_get(struct node_in *r, struct raft_request_vote *m)
     return reader_done(r);
 }
 
-size_t libraft_message_bytes(const struct raft_message *message)
+size_t libraft_message_encode(const struct raft_message *message, uint8_t *bytes)
 {
+    struct writer w = {bytes};
     switch ((int)message->type) {
     case LIBRAFT_APPEND_ENTRIES:
-        return append_bytes(&message->append_entries) + SUM_BYTES;
-    case LIBRAFT_INSTALL_SNAPSHOT:
-        return 5 * 8 + configuration_bytes(&message->install_snapshot.conf) +
-               message->install_snapshot.data.len + SUM_BYTES;
-    case LIBRAFT_REQUEST_VOTE:
-        return 5 * 8 + SUM_BYTES;
-    default:
-        return 3 * 8 + SUM_BYTES;
-    }
-}
-
-void libraft_message_encode(const struct raft_message *message, uint8_t *bytes)
-{
-    uint8_t *at = bytes;
-    switch ((int)message->type) {
-    case LIBRAFT_APPEND_ENTRIES:
-        at = append_put(at, &message->append_entries);
+        append_put(&w, &message->append_entries);
         break;
     case LIBRAFT_APPEND_ENTRIES_RESULT:
-        at = put(at, message->append_entries_result.term);
-        at = put(at, message->append_entries_result.rejected);
-        at = put(at, message->append_entries_result.last_log_index);
+        put(&w, message->append_entries_result.term);
+        put(&w, message->append_entries_result.rejected);
+        put(&w, message->append_entries_result.last_log_index);
         break;
     case LIBRAFT_REQUEST_VOTE:
-        at = vote_put(at, &message->request_vote);
+        vote_put(&w, &message->request_vote);
         break;
     case LIBRAFT_REQUEST_VOTE_RESULT:
-        at = put(at, message->request_vote_result.term);
-        at = put(at, message->request_vote_result.vote_granted);
-        at = put(at, (uint64_t)message->request_vote_result.pre_vote);
+        put(&w, message->request_vote_result.term);
+        put(&w, message->request_vote_result.vote_granted);
+        put(&w, (uint64_t)message->request_vote_result.pre_vote);
         break;
     case LIBRAFT_INSTALL_SNAPSHOT:
-        at = install_put(at, &message->install_snapshot);
+        install_put(&w, &message->install_snapshot);
         break;
     case LIBRAFT_TIMEOUT_NOW:
-        at = put(at, message->timeout_now.term);
-        at = put(at, message->timeout_now.last_log_index);
-        at = put(at, message->timeout_now.last_log_term);
+        put(&w, message->timeout_now.term);
+        put(&w, message->timeout_now.last_log_index);
+        put(&w, message->timeout_now.last_log_term);
         break;
     default:
         assert(!"a message type of another version of libraft");
     }
-    seal(bytes, at, message->type);
+    return seal(&w, message->type);
 }
 
 bool libraft_message_decode(struct raft_message *message, uint32_t kind, const uint8_t *bytes,
@@ -319,17 +295,13 @@ bool libraft_record_is_whole(enum libraft_file file, const uint8_t *bytes, size_
     return !reader_open(bytes, size_bytes, SALT(file)).bad;
 }
 
-size_t libraft_entry_bytes(const struct raft_entry *entry)
+size_t libraft_entry_encode(const struct raft_entry *entry, uint8_t *bytes)
 {
-    return 3 * 8 + entry->buf.len + SUM_BYTES;
-}
-
-void libraft_entry_encode(const struct raft_entry *entry, uint8_t *bytes)
-{
-    uint8_t *at = put(bytes, entry->term);
-    at = put(at, entry->type);
-    at = put_block(at, entry->buf.base, entry->buf.len);
-    seal(bytes, at, SALT(LIBRAFT_LOG));
+    struct writer w = {bytes};
+    put(&w, entry->term);
+    put(&w, entry->type);
+    put_block(&w, entry->buf.base, entry->buf.len);
+    return seal(&w, SALT(LIBRAFT_LOG));
 }
 
 bool libraft_entry_decode(struct raft_entry *entry, const uint8_t *bytes, size_t size_bytes)
@@ -352,23 +324,18 @@ static size_t data_bytes(const struct raft_snapshot *snapshot)
     return size_bytes;
 }
 
-size_t libraft_snapshot_bytes(const struct raft_snapshot *snapshot)
+size_t libraft_snapshot_encode(const struct raft_snapshot *snapshot, uint8_t *bytes)
 {
-    return 4 * 8 + configuration_bytes(&snapshot->configuration) + data_bytes(snapshot) + SUM_BYTES;
-}
-
-void libraft_snapshot_encode(const struct raft_snapshot *snapshot, uint8_t *bytes)
-{
-    uint8_t *at = put(bytes, snapshot->index);
-    at = put(at, snapshot->term);
-    at = put(at, snapshot->configuration_index);
-    at = configuration_put(at, &snapshot->configuration);
-    at = put(at, data_bytes(snapshot));
+    struct writer w = {bytes};
+    put(&w, snapshot->index);
+    put(&w, snapshot->term);
+    put(&w, snapshot->configuration_index);
+    configuration_put(&w, &snapshot->configuration);
+    put(&w, data_bytes(snapshot));
     for (unsigned i = 0; i < snapshot->n_bufs; i++) {
-        memcpy(at, snapshot->bufs[i].base, snapshot->bufs[i].len);
-        at += snapshot->bufs[i].len;
+        put_bytes(&w, snapshot->bufs[i].base, snapshot->bufs[i].len);
     }
-    seal(bytes, at, SALT(LIBRAFT_SNAPSHOT));
+    return seal(&w, SALT(LIBRAFT_SNAPSHOT));
 }
 
 bool libraft_snapshot_decode(struct raft_snapshot *snapshot, const uint8_t *bytes,
@@ -395,11 +362,12 @@ bool libraft_snapshot_decode(struct raft_snapshot *snapshot, const uint8_t *byte
     return true;
 }
 
-void libraft_hard_encode(raft_term term, raft_id vote, uint8_t bytes[LIBRAFT_HARD_BYTES])
+size_t libraft_hard_encode(raft_term term, raft_id vote, uint8_t bytes[LIBRAFT_HARD_BYTES])
 {
-    uint8_t *at = put(bytes, term);
-    at = put(at, vote);
-    seal(bytes, at, SALT(LIBRAFT_HARD));
+    struct writer w = {bytes};
+    put(&w, term);
+    put(&w, vote);
+    return seal(&w, SALT(LIBRAFT_HARD));
 }
 
 bool libraft_hard_decode(raft_term *term, raft_id *vote, const uint8_t *bytes, size_t size_bytes)

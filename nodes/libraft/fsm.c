@@ -1,11 +1,6 @@
 /* The library's state machine: the replicated key-value store. */
 #include "nodes/libraft/libraft_internal.h"
 
-static struct libraft_node *node_of(const struct raft_fsm *fsm)
-{
-    return fsm->data;
-}
-
 /* Report entries up to `last` that the library does not pass to the state machine: configurations,
  * barriers. */
 static void report_own(struct libraft_node *node, raft_index last)
@@ -31,7 +26,7 @@ void libraft_fsm_report(struct libraft_node *node)
 /* The library does not pass the entry's index; it is the one after the last. */
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
 {
-    struct libraft_node *node = node_of(fsm);
+    struct libraft_node *node = fsm->data;
     const raft_index index = raft_last_applied(&node->raft) + 1;
     const struct raft_entry *entry = libraft_entry_at(&node->raft, index);
     libraft_fsm_report(node);
@@ -53,7 +48,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
 
 static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *count)
 {
-    struct libraft_node *node = node_of(fsm);
+    struct libraft_node *node = fsm->data;
     const size_t size_bytes = kv_encoded_bytes(&node->kv);
     *bufs = raft_malloc(sizeof **bufs);
     void *bytes = raft_malloc(size_bytes);
@@ -70,7 +65,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsign
 
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
 {
-    struct libraft_node *node = node_of(fsm);
+    struct libraft_node *node = fsm->data;
     const enum sim_status status = kv_decode(&node->kv, node->env, buf->base, buf->len);
     if (status != SIM_OK) {
         return status == SIM_ENOMEM ? RAFT_NOMEM : RAFT_MALFORMED;

@@ -18,11 +18,6 @@ struct libraft_held {
     uint8_t bytes[];
 };
 
-static struct libraft_node *node_of(const struct raft_io *io)
-{
-    return io->impl;
-}
-
 /* ---- Snapshots ---------------------------------------------------------------------------- */
 
 static struct libraft_deferred *defer(struct libraft_node *node)
@@ -31,11 +26,7 @@ static struct libraft_deferred *defer(struct libraft_node *node)
     if (!deferred) {
         return NULL;
     }
-    if (node->deferred_last) {
-        node->deferred_last->next = deferred;
-    } else {
-        node->deferred_first = deferred;
-    }
+    *(node->deferred_first ? &node->deferred_last->next : &node->deferred_first) = deferred;
     node->deferred_last = deferred;
     return deferred;
 }
@@ -43,7 +34,7 @@ static struct libraft_deferred *defer(struct libraft_node *node)
 static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
                            raft_io_snapshot_get_cb cb)
 {
-    struct libraft_deferred *deferred = defer(node_of(io));
+    struct libraft_deferred *deferred = defer(io->impl);
     if (!deferred) {
         return RAFT_NOMEM;
     }
@@ -72,11 +63,7 @@ static int hold(struct libraft_node *node, uint32_t to, uint32_t kind, const uin
     held->kind = kind;
     held->size_bytes = size_bytes;
     memcpy(held->bytes, bytes, size_bytes);
-    if (node->held_last) {
-        node->held_last->next = held;
-    } else {
-        node->held_first = held;
-    }
+    *(node->held_first ? &node->held_last->next : &node->held_first) = held;
     node->held_last = held;
     return 0;
 }
@@ -86,12 +73,12 @@ static int hold(struct libraft_node *node, uint32_t to, uint32_t kind, const uin
 static int io_send(struct raft_io *io, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb cb)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     const uint32_t to = libraft_number_of(node, message->server_id);
     if (to == SIM_NOBODY || to == sim_self(node->env)) {
         return RAFT_NOCONNECTION;
     }
-    const size_t size_bytes = libraft_message_bytes(message);
+    const size_t size_bytes = libraft_message_encode(message, NULL);
     uint8_t *bytes = libraft_scratch(node, size_bytes);
     struct libraft_deferred *deferred = bytes && cb ? defer(node) : NULL;
     if (!bytes || (cb && !deferred)) {
@@ -124,9 +111,6 @@ static void release_held(struct libraft_node *node)
     while (node->held_first && libraft_hard_is_durable(node)) {
         struct libraft_held *held = node->held_first;
         node->held_first = held->next;
-        if (!held->next) {
-            node->held_last = NULL;
-        }
         sim_send(node->env, held->to, held->kind, held->bytes, held->size_bytes);
         sim_release(node->env, held);
     }
@@ -139,9 +123,6 @@ static bool run_deferred(struct libraft_node *node)
         return false;
     }
     node->deferred_first = deferred->next;
-    if (!deferred->next) {
-        node->deferred_last = NULL;
-    }
     if (deferred->get) {
         hand_over_snapshot(node, deferred);
     } else {
@@ -177,7 +158,7 @@ void libraft_io_message(struct libraft_node *node, const struct sim_event *event
 
 static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     node->tick = tick;
     node->recv = recv;
     node->tick_ms = msecs;
@@ -193,12 +174,14 @@ void libraft_io_tick(struct libraft_node *node)
 
 static raft_time io_time(struct raft_io *io)
 {
-    return sim_monotonic_ns(node_of(io)->env) / SIM_MS;
+    const struct libraft_node *node = io->impl;
+    return sim_monotonic_ns(node->env) / SIM_MS;
 }
 
 static int io_random(struct raft_io *io, int min, int max)
 {
-    return (int)sim_random_between(node_of(io)->env, (uint64_t)min, (uint64_t)max - 1);
+    const struct libraft_node *node = io->impl;
+    return (int)sim_random_between(node->env, (uint64_t)min, (uint64_t)max - 1);
 }
 
 /* ---- Set-up and the end of an event -------------------------------------------------------- */
@@ -215,7 +198,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb cb)
 
 static int io_bootstrap(struct raft_io *io, const struct raft_configuration *configuration)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     struct raft_entry entry = {.term = 1, .type = RAFT_CHANGE};
     int status = raft_configuration_encode(configuration, &entry.buf);
     if (status != 0) {
@@ -240,7 +223,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
                    struct raft_snapshot **snapshot, raft_index *start, struct raft_entry *entries[],
                    size_t *count)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     const int status = libraft_load(node, term, vote, snapshot, start, entries, count);
     node->term = *term;
     node->next_index = *start + *count;

@@ -33,11 +33,6 @@ struct libraft_op {
     raft_io_snapshot_put_cb put_cb;
 };
 
-static struct libraft_node *node_of(const struct raft_io *io)
-{
-    return io->impl;
-}
-
 static int status_of(enum sim_status status)
 {
     return status == SIM_OK ? 0 : status == SIM_ENOSPC ? RAFT_NOSPACE : RAFT_IOERR;
@@ -88,12 +83,12 @@ int libraft_write_hard(struct libraft_node *node, raft_term term, raft_id vote)
 
 int libraft_set_term(struct raft_io *io, raft_term term)
 {
-    return libraft_write_hard(node_of(io), term, 0);
+    return libraft_write_hard(io->impl, term, 0);
 }
 
 int libraft_set_vote(struct raft_io *io, raft_id vote)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     return libraft_write_hard(node, node->term, vote);
 }
 
@@ -101,7 +96,7 @@ int libraft_set_vote(struct raft_io *io, raft_id vote)
 
 int libraft_write_entry(struct libraft_node *node, raft_index index, const struct raft_entry *entry)
 {
-    const size_t size_bytes = libraft_entry_bytes(entry);
+    const size_t size_bytes = libraft_entry_encode(entry, NULL);
     uint8_t *bytes = libraft_scratch(node, size_bytes);
     if (!bytes) {
         return RAFT_NOMEM;
@@ -128,7 +123,7 @@ static void start_append(struct libraft_node *node, struct libraft_op *op)
 
 static void start_snapshot(struct libraft_node *node, struct libraft_op *op)
 {
-    const size_t size_bytes = libraft_snapshot_bytes(op->snapshot);
+    const size_t size_bytes = libraft_snapshot_encode(op->snapshot, NULL);
     uint8_t *bytes = libraft_scratch(node, size_bytes);
     if (!bytes) {
         op->status = RAFT_NOMEM;
@@ -254,11 +249,7 @@ static int push_op(struct libraft_node *node, struct libraft_op draft)
         return RAFT_NOMEM;
     }
     *op = draft;
-    if (node->ops_last) {
-        node->ops_last->next = op;
-    } else {
-        node->ops_first = op;
-    }
+    *(node->ops_first ? &node->ops_last->next : &node->ops_first) = op;
     node->ops_last = op;
     return 0;
 }
@@ -266,7 +257,7 @@ static int push_op(struct libraft_node *node, struct libraft_op draft)
 int libraft_append(struct raft_io *io, struct raft_io_append *request,
                    const struct raft_entry entries[], unsigned count, raft_io_append_cb cb)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     const raft_index index = node->next_index;
     node->next_index += count;
     return push_op(node, (struct libraft_op){.kind = OP_APPEND,
@@ -279,7 +270,7 @@ int libraft_append(struct raft_io *io, struct raft_io_append *request,
 
 int libraft_truncate(struct raft_io *io, raft_index index)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     node->next_index = index;
     return push_op(node, (struct libraft_op){.kind = OP_TRUNCATE, .index = index});
 }
@@ -288,7 +279,7 @@ int libraft_snapshot_put(struct raft_io *io, unsigned trailing,
                          struct raft_io_snapshot_put *request, const struct raft_snapshot *snapshot,
                          raft_io_snapshot_put_cb cb)
 {
-    struct libraft_node *node = node_of(io);
+    struct libraft_node *node = io->impl;
     if (trailing == 0) { /* From a leader: it replaces the log. */
         node->next_index = snapshot->index + 1;
     }

@@ -1,4 +1,5 @@
 /* The node kind: its table, its boot, and the library call for each event. */
+#include "nodes/base/settings.h"
 #include "nodes/libraft/storage.h"
 #include "sim/drawing.h"
 
@@ -26,11 +27,7 @@ enum setting {
     PRE_VOTE,
 };
 
-#define DURATION(name_, standard_, summary_)                                                       \
-    {                                                                                              \
-        .name = name_, .type = SIM_SETTING_DURATION, .standard = {standard_, standard_},           \
-        .minimum = SIM_MS, .maximum = INT64_C(1000000) * (int64_t)SIM_MS, .summary = summary_      \
-    }
+#define DURATION(name, ns, summary) NODE_DURATION(name, ns, SIM_MS, 1000 * SIM_S, summary)
 
 /* Defaults of the library. */
 static const struct sim_setting settings[] = {
@@ -42,25 +39,13 @@ static const struct sim_setting settings[] = {
     [INSTALL_SNAPSHOT_TIMEOUT] =
         DURATION("install_snapshot_timeout", 30000 * (int64_t)SIM_MS,
                  "a leader resends a snapshot after this time without an answer"),
-    [SNAPSHOT_THRESHOLD] = {.name = "snapshot_threshold",
-                            .type = SIM_SETTING_COUNT,
-                            .standard = {1024, 1024},
-                            .minimum = 1,
-                            .maximum = INT32_MAX,
-                            .summary = "entries applied between two snapshots"},
-    [SNAPSHOT_TRAILING] = {.name = "snapshot_trailing",
-                           .type = SIM_SETTING_COUNT,
-                           .standard = {2048, 2048},
-                           .minimum = 1,
-                           .maximum = INT32_MAX,
-                           .summary =
-                               "entries that stay in the log after a snapshot has covered them"},
-    [PRE_VOTE] = {.name = "pre_vote",
-                  .type = SIM_SETTING_BOOL,
-                  .standard = {0, 0},
-                  .minimum = 0,
-                  .maximum = 1,
-                  .summary = "hold a pre-vote before starting a new term (Raft dissertation, 9.6)"},
+    [SNAPSHOT_THRESHOLD] = NODE_COUNT("snapshot_threshold", 1024, 1, INT32_MAX,
+                                      "entries applied between two snapshots"),
+    [SNAPSHOT_TRAILING] =
+        NODE_COUNT("snapshot_trailing", 2048, 1, INT32_MAX,
+                   "entries that stay in the log after a snapshot has covered them"),
+    [PRE_VOTE] = NODE_FLAG("pre_vote", false,
+                           "hold a pre-vote before starting a new term (Raft dissertation, 9.6)"),
 };
 
 /* ---- Boot ---------------------------------------------------------------------------------- */

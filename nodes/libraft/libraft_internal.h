@@ -128,26 +128,25 @@ uint8_t *libraft_scratch(struct libraft_node *node, size_t size_bytes);
 
 /* ---- codec.c ---------------------------------------------------------------------------- */
 
+/* Encoders return the size of the encoding. If `bytes` is NULL, they write nothing. */
+
 /* Messages end in a checksum. The decoder allocates what the library will own; on false,
  * nothing is left allocated, and the message is to be dropped. `kind` is type - 1. */
-size_t libraft_message_bytes(const struct raft_message *message);
-void libraft_message_encode(const struct raft_message *message, uint8_t *bytes);
+size_t libraft_message_encode(const struct raft_message *message, uint8_t *bytes);
 bool libraft_message_decode(struct raft_message *message, uint32_t kind, const uint8_t *bytes,
                             size_t size_bytes);
 /* A log entry as a disk record. The decoder borrows: buf points into `bytes`. */
-size_t libraft_entry_bytes(const struct raft_entry *entry);
-void libraft_entry_encode(const struct raft_entry *entry, uint8_t *bytes);
+size_t libraft_entry_encode(const struct raft_entry *entry, uint8_t *bytes);
 bool libraft_entry_decode(struct raft_entry *entry, const uint8_t *bytes, size_t size_bytes);
 /* A snapshot as a disk record. The decoder allocates one buffer and the configuration. */
-size_t libraft_snapshot_bytes(const struct raft_snapshot *snapshot);
-void libraft_snapshot_encode(const struct raft_snapshot *snapshot, uint8_t *bytes);
+size_t libraft_snapshot_encode(const struct raft_snapshot *snapshot, uint8_t *bytes);
 bool libraft_snapshot_decode(struct raft_snapshot *snapshot, const uint8_t *bytes,
                              size_t size_bytes);
 /* Does a record of a file have the checksum it should? */
 bool libraft_record_is_whole(enum libraft_file file, const uint8_t *bytes, size_t size_bytes);
 /* Term and vote (0: none) as a disk record. */
 #define LIBRAFT_HARD_BYTES 24
-void libraft_hard_encode(raft_term term, raft_id vote, uint8_t bytes[LIBRAFT_HARD_BYTES]);
+size_t libraft_hard_encode(raft_term term, raft_id vote, uint8_t bytes[LIBRAFT_HARD_BYTES]);
 bool libraft_hard_decode(raft_term *term, raft_id *vote, const uint8_t *bytes, size_t size_bytes);
 uint64_t libraft_entry_digest(const struct raft_entry *entry);
 

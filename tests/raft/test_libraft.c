@@ -393,11 +393,11 @@ Test(libraft, messages_survive_and_damage_is_refused)
         uint8_t bytes[300];
         uint8_t again[300];
         fill_message(&in, type, entries, &server);
-        const size_t size = libraft_message_bytes(&in);
+        const size_t size = libraft_message_encode(&in, NULL);
         cr_assert_leq(size, sizeof bytes);
         libraft_message_encode(&in, bytes);
         cr_assert(libraft_message_decode(&out, type - 1u, bytes, size), "type %d", type);
-        cr_assert_eq(libraft_message_bytes(&out), size);
+        cr_assert_eq(libraft_message_encode(&out, NULL), size);
         libraft_message_encode(&out, again);
         cr_expect_eq(memcmp(bytes, again, size), 0, "type %d", type);
         release_message(&out);
