@@ -1,4 +1,5 @@
 /* The store as bytes, for snapshots. */
+#include "nodes/base/reader.h"
 #include "nodes/kv/kv_internal.h"
 
 /* In the first word: what follows registers and sessions. */
@@ -20,47 +21,6 @@ static uint8_t *table_encode(const struct kv_table *table, uint64_t flag, uint8_
         sim_put64(bytes, table->rows[i]);
     }
     return bytes;
-}
-
-/* The next word; false if there is none. */
-static bool take(const uint8_t **bytes, size_t *size_bytes, uint64_t *word)
-{
-    if (*size_bytes < 8) {
-        return false;
-    }
-    *word = sim_get64(*bytes);
-    *bytes += 8;
-    *size_bytes -= 8;
-    return true;
-}
-
-/* Read one table from *bytes, moving on; *table is empty before and, on an error, after. */
-static enum sim_status table_decode(struct kv_table *table, struct sim_env *env, uint64_t *flag,
-                                    const uint8_t **bytes, size_t *size_bytes)
-{
-    uint64_t count;
-    if (!take(bytes, size_bytes, &count)) {
-        return SIM_EINVAL;
-    }
-    if (flag) {
-        *flag = count & (LISTS_FOLLOW | OBJECTS_FOLLOW);
-        count &= ~(LISTS_FOLLOW | OBJECTS_FOLLOW);
-    }
-    const size_t row_bytes = (size_t)table->row_words * 8;
-    if (count > *size_bytes / row_bytes || count > UINT32_MAX / 4) {
-        return SIM_EINVAL;
-    }
-    for (uint64_t i = 0; i < count; i++, *bytes += row_bytes, *size_bytes -= row_bytes) {
-        uint64_t *row = kv_table_put(table, env, sim_get64(*bytes));
-        if (!row || table->count != i + 1) { /* The same key twice is malformed. */
-            kv_table_release(table, env);
-            return row ? SIM_EINVAL : SIM_ENOMEM;
-        }
-        for (uint32_t word = 1; word < table->row_words; word++) {
-            row[word] = sim_get64(*bytes + (size_t)word * 8);
-        }
-    }
-    return SIM_OK;
 }
 
 /* ---- Lists ------------------------------------------------------------------------------- */
@@ -89,33 +49,6 @@ static uint8_t *lists_encode(const struct kv_table *lists, uint8_t *bytes)
         }
     }
     return bytes;
-}
-
-static enum sim_status lists_decode(struct kv_table *lists, struct sim_env *env,
-                                    const uint8_t **bytes, size_t *size_bytes)
-{
-    uint64_t list_count;
-    if (!take(bytes, size_bytes, &list_count) || list_count > UINT32_MAX / 4) {
-        return SIM_EINVAL;
-    }
-    for (uint64_t i = 0; i < list_count; i++) {
-        uint64_t key;
-        uint64_t count;
-        if (!take(bytes, size_bytes, &key) || !take(bytes, size_bytes, &count) ||
-            count > *size_bytes / 8 || kv_table_find(lists, key)) {
-            return SIM_EINVAL;
-        }
-        uint64_t *list = kv_lists_reserve(lists, env, key, count);
-        if (!list) {
-            return SIM_ENOMEM;
-        }
-        for (uint64_t k = 0; k < count; k++) {
-            uint64_t value = 0;
-            (void)take(bytes, size_bytes, &value); /* The size was checked. */
-            kv_list_append(list, value);
-        }
-    }
-    return SIM_OK;
 }
 
 /* ---- The store --------------------------------------------------------------------------- */
@@ -207,44 +140,74 @@ uint64_t kv_digest(const struct kv *kv)
     return h;
 }
 
-static enum sim_status objects_decode(struct kv *kv, struct sim_env *env, const uint8_t **bytes,
-                                      size_t *size_bytes)
+/* ---- Decoding ---------------------------------------------------------------------------- */
+
+/* After the first error `in.bad` is set, and all further tables read as empty. */
+struct decoder {
+    struct node_in in;
+    struct sim_env *env;
+    bool exhausted; /* The error is a lack of memory. */
+};
+
+/* Can the rest of the input hold `count` items? If not, it is malformed. */
+static bool has_room(struct decoder *d, uint64_t count, uint32_t item_words)
 {
-    struct kv_objects *objects = kv_objects_reserve(kv, env);
-    enum sim_status status =
-        objects ? lists_decode(&objects->sets, env, bytes, size_bytes) : SIM_ENOMEM;
-    if (status == SIM_OK) {
-        status = lists_decode(&objects->queues, env, bytes, size_bytes);
-    }
-    if (status == SIM_OK) {
-        status = table_decode(&objects->counters, env, NULL, bytes, size_bytes);
-    }
-    return status == SIM_OK ? table_decode(&objects->locks, env, NULL, bytes, size_bytes) : status;
+    d->in.bad |= count > node_left(&d->in) / 8 / item_words;
+    return !d->in.bad;
 }
 
-static enum sim_status decode(struct kv *kv, struct sim_env *env, const uint8_t *bytes,
-                              size_t size_bytes)
+static void table_decode(struct decoder *d, struct kv_table *table, uint64_t count)
 {
-    uint64_t flags = 0;
-    enum sim_status status = table_decode(&kv->values, env, &flags, &bytes, &size_bytes);
-    if (status == SIM_OK) {
-        status = table_decode(&kv->sessions, env, NULL, &bytes, &size_bytes);
+    for (uint64_t i = 0; i < count && has_room(d, count - i, table->row_words); i++) {
+        uint64_t *row = kv_table_put(table, d->env, node_take64(&d->in));
+        d->exhausted = !row;
+        d->in.bad = table->count != i + 1; /* The same key twice is malformed. */
+        for (uint32_t word = 1; row && word < table->row_words; word++) {
+            row[word] = node_take64(&d->in);
+        }
     }
-    if (status == SIM_OK && (flags & LISTS_FOLLOW)) {
-        status = lists_decode(&kv->lists, env, &bytes, &size_bytes);
+}
+
+static void lists_decode(struct decoder *d, struct kv_table *lists)
+{
+    for (uint64_t left = node_take64(&d->in); left > 0 && !d->in.bad; left--) {
+        const uint64_t key = node_take64(&d->in);
+        const uint64_t count = node_take64(&d->in);
+        d->in.bad |= kv_table_find(lists, key) != NULL;
+        if (!has_room(d, count, 1)) {
+            return;
+        }
+        uint64_t *list = kv_lists_reserve(lists, d->env, key, count);
+        d->in.bad = d->exhausted = !list;
+        for (uint64_t k = 0; list && k < count; k++) {
+            kv_list_append(list, node_take64(&d->in));
+        }
     }
-    if (status == SIM_OK && (flags & LISTS_FOLLOW)) {
-        status = table_decode(&kv->reads, env, NULL, &bytes, &size_bytes);
+}
+
+static enum sim_status decode(struct decoder *d, struct kv *kv)
+{
+    const uint64_t first = node_take64(&d->in);
+    const bool lists_follow = first & LISTS_FOLLOW;
+    const bool objects_follow = first & OBJECTS_FOLLOW;
+    table_decode(d, &kv->values, first & ~(LISTS_FOLLOW | OBJECTS_FOLLOW));
+    table_decode(d, &kv->sessions, node_take64(&d->in));
+    if (lists_follow) {
+        lists_decode(d, &kv->lists);
+        table_decode(d, &kv->reads, node_take64(&d->in));
     }
-    if (status == SIM_OK && (flags & OBJECTS_FOLLOW)) {
-        status = objects_decode(kv, env, &bytes, &size_bytes);
+    if (objects_follow && !d->in.bad) {
+        if (!kv_objects_reserve(kv, d->env)) {
+            return SIM_ENOMEM;
+        }
+        lists_decode(d, &kv->objects->sets);
+        lists_decode(d, &kv->objects->queues);
+        table_decode(d, &kv->objects->counters, node_take64(&d->in));
+        table_decode(d, &kv->objects->locks, node_take64(&d->in));
     }
-    if (status == SIM_OK && (size_bytes != 0 || !sessions_are_valid(&kv->sessions) ||
-                             has_lists(kv) != ((flags & LISTS_FOLLOW) != 0) ||
-                             has_objects(kv) != ((flags & OBJECTS_FOLLOW) != 0))) {
-        status = SIM_EINVAL;
-    }
-    return status;
+    const bool valid = !d->in.bad && node_left(&d->in) == 0 && sessions_are_valid(&kv->sessions) &&
+                       has_lists(kv) == lists_follow && has_objects(kv) == objects_follow;
+    return d->exhausted ? SIM_ENOMEM : valid ? SIM_OK : SIM_EINVAL;
 }
 
 enum sim_status kv_decode(struct kv *kv, struct sim_env *env, const uint8_t *bytes,
@@ -253,7 +216,8 @@ enum sim_status kv_decode(struct kv *kv, struct sim_env *env, const uint8_t *byt
     struct kv decoded;
     kv_init(&decoded);
     decoded.without_sessions = kv->without_sessions;
-    const enum sim_status status = decode(&decoded, env, bytes, size_bytes);
+    const enum sim_status status =
+        decode(&(struct decoder){node_in(bytes, size_bytes), env}, &decoded);
     if (status != SIM_OK) {
         kv_release(&decoded, env);
         return status;

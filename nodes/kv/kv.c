@@ -179,13 +179,6 @@ static enum sim_answer execute(struct kv *kv, struct sim_env *env,
                                const struct sim_operation *operation, uint64_t *result)
 {
     switch ((enum sim_function)operation->function) {
-    case SIM_READ:
-    case SIM_READ_LIST:
-    case SIM_READ_SET:
-    case SIM_POLL:
-    case SIM_READ_COUNTER:
-        (void)kv_query(kv, operation, result);
-        return SIM_ANSWER_OK;
     case SIM_APPEND: {
         uint64_t *list = kv_lists_reserve(&kv->lists, env, operation->key, 1);
         if (!list) {
@@ -201,7 +194,8 @@ static enum sim_answer execute(struct kv *kv, struct sim_env *env,
     case SIM_CAS:
         return set_register(kv, env, operation, result);
     default:
-        return kv_objects_change(kv, env, operation, result);
+        return kv_query(kv, operation, result) ? SIM_ANSWER_OK
+                                               : kv_objects_change(kv, env, operation, result);
     }
 }
 
