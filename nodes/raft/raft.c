@@ -58,13 +58,6 @@ static const char *const command_names[] = {
     NULL,
 };
 
-/* ---- Events ------------------------------------------------------------------------------- */
-
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    raft_step(state, env, event);
-}
-
 /* ---- View for invariants ------------------------------------------------------------------ */
 
 static void view(const void *state, struct sim_view *v)
@@ -190,7 +183,7 @@ const struct sim_node_kind raft_kind = {
     .name = "raft",
     .summary = "A key-value store replicated by Raft (Ongaro and Ousterhout 2014).",
     .state_bytes = sizeof(struct raft),
-    .event = on_event,
+    .event = raft_step,
     .message_names = message_names,
     .replies = (const char *const[]){"pre_vote_reply", "request_vote_reply", "append_entries_reply",
                                      "install_snapshot_reply", "heartbeat_reply", NULL},

@@ -169,8 +169,9 @@ static void on_synced(struct raft *r, struct sim_env *env, const struct sim_even
 
 /* ---- The step ------------------------------------------------------------------------------ */
 
-void raft_step(struct raft *r, struct sim_env *env, const struct sim_event *event)
+void raft_step(void *state, struct sim_env *env, const struct sim_event *event)
 {
+    struct raft *r = state;
     if (SIM_UNLIKELY(r->halted)) {
         return;
     }

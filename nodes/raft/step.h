@@ -4,6 +4,6 @@
 
 #include "nodes/raft/state/state.h"
 
-void raft_step(struct raft *r, struct sim_env *env, const struct sim_event *event);
+void raft_step(void *state, struct sim_env *env, const struct sim_event *event);
 
 #endif

@@ -70,10 +70,7 @@ static bool write_record(struct raft *r, struct sim_env *env, const uint8_t *rec
 static void write_index(struct raft *r, struct sim_env *env, const uint8_t *record)
 {
     uint32_t size_bytes = 0;
-    const uint8_t *before = NULL;
-    if (sim_disk_end(env, RAFT_FILE_SNAPSHOT) > 0) {
-        before = sim_disk_read(env, RAFT_FILE_SNAPSHOT, 0, &size_bytes);
-    }
+    const uint8_t *before = sim_disk_read(env, RAFT_FILE_SNAPSHOT, 0, &size_bytes);
     uint8_t *mixed = before ? sim_alloc(env, size_bytes) : NULL;
     if (mixed) {
         memcpy(mixed, before, size_bytes);
@@ -110,10 +107,8 @@ static bool is_needed(const struct raft *r, const struct sim_env *env)
 
 void raft_snapshot_unpin(struct raft_peer *peer, struct sim_env *env)
 {
-    if (peer->pinned) {
-        sim_release(env, peer->pinned);
-        peer->pinned = NULL;
-    }
+    sim_release(env, peer->pinned);
+    peer->pinned = NULL;
 }
 
 /* The snapshot on disk is about to be replaced: copy it for the followers that are receiving it. */
@@ -200,10 +195,7 @@ bool raft_snapshot_recover(struct raft *r, struct sim_env *env)
     uint64_t best = 2;
     for (uint64_t i = 0; i < 2; i++) {
         uint32_t size_bytes = 0;
-        const uint8_t *record = NULL;
-        if (i < sim_disk_end(env, RAFT_FILE_SNAPSHOT)) {
-            record = sim_disk_read(env, RAFT_FILE_SNAPSHOT, i, &size_bytes);
-        }
+        const uint8_t *record = sim_disk_read(env, RAFT_FILE_SNAPSHOT, i, &size_bytes);
         states[i] = check_record(record, size_bytes);
         if (states[i] == RAFT_RECORD_GOOD && (best == 2 || sim_get64(record) > s->index)) {
             best = i;

@@ -27,7 +27,6 @@
 #include "nodes/raft/state/message.h"
 
 #define HEADER_BYTES 16
-#define SENT_BYTES (HEADER_BYTES + 16) /* At most, but for append_entries. */
 
 static const uint8_t size_by_kind[RAFT_MESSAGE_COUNT] = {
     [RAFT_PRE_VOTE] = HEADER_BYTES + 16,
@@ -60,15 +59,21 @@ bool raft_decode_entry(struct raft_entry *entry, const uint8_t *entries, uint32_
     return raft_decode_operation(&entry->operation, bytes + 8);
 }
 
-void raft_send(struct sim_env *env, uint32_t to, enum raft_message_kind kind,
-               const struct raft_message *message)
+static inline void put_words(uint8_t *bytes, const struct raft_message *message)
 {
-    uint8_t bytes[SENT_BYTES];
-    assert(size_by_kind[kind] <= sizeof bytes);
     sim_put32(bytes + 4, message->flags);
     sim_put64(bytes + 8, message->term);
     sim_put64(bytes + 16, message->a);
     sim_put64(bytes + 24, message->b);
+    sim_put64(bytes + 32, message->c);
+}
+
+void raft_send(struct sim_env *env, uint32_t to, enum raft_message_kind kind,
+               const struct raft_message *message)
+{
+    uint8_t bytes[RAFT_APPEND_BYTES];
+    assert(size_by_kind[kind] <= sizeof bytes);
+    put_words(bytes, message);
     sim_put32(bytes, checksum(bytes, size_by_kind[kind], kind));
     sim_send(env, to, kind, bytes, size_by_kind[kind]);
 }
@@ -78,11 +83,7 @@ void raft_send_chunk(struct sim_env *env, uint32_t to, const struct raft_message
     uint8_t bytes[HEADER_BYTES + 24 + RAFT_MAX_CHUNK];
     const uint32_t size_bytes = HEADER_BYTES + 24 + message->entries_bytes;
     assert(message->entries_bytes <= RAFT_MAX_CHUNK);
-    sim_put32(bytes + 4, message->flags);
-    sim_put64(bytes + 8, message->term);
-    sim_put64(bytes + 16, message->a);
-    sim_put64(bytes + 24, message->b);
-    sim_put64(bytes + 32, message->c);
+    put_words(bytes, message);
     memcpy(bytes + HEADER_BYTES + 24, message->entries, message->entries_bytes);
     sim_put32(bytes, checksum(bytes, size_bytes, RAFT_INSTALL_SNAPSHOT));
     sim_send(env, to, RAFT_INSTALL_SNAPSHOT, bytes, size_bytes);
@@ -92,11 +93,8 @@ uint32_t raft_encode_append(const struct raft *r, uint64_t prev_index, uint32_t 
                             uint8_t bytes[RAFT_APPEND_BYTES + RAFT_MAX_ENTRIES * RAFT_ENTRY_BYTES])
 {
     assert(count <= RAFT_MAX_ENTRIES);
-    sim_put32(bytes + 4, count);
-    sim_put64(bytes + 8, r->term);
-    sim_put64(bytes + 16, prev_index);
-    sim_put64(bytes + 24, raft_term_at(r, prev_index));
-    sim_put64(bytes + 32, r->commit);
+    put_words(bytes, &(struct raft_message){count, r->term, prev_index, raft_term_at(r, prev_index),
+                                            r->commit});
     uint8_t *at = bytes + RAFT_APPEND_BYTES;
     for (uint32_t i = 0; i < count; i++, at += RAFT_ENTRY_BYTES) {
         const struct raft_entry *entry = raft_entry_at(r, prev_index + 1 + i);

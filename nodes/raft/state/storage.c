@@ -83,9 +83,7 @@ void raft_hard_write(struct raft *r, struct sim_env *env)
     /* A file begins at its first write: that one must go to position 0. So must a repair of that
      * copy, or a second crash could tear the only whole one. */
     uint32_t found_bytes = 0;
-    const uint8_t *found = sim_disk_end(env, RAFT_FILE_HARD) > 0
-                               ? sim_disk_read(env, RAFT_FILE_HARD, 0, &found_bytes)
-                               : NULL;
+    const uint8_t *found = sim_disk_read(env, RAFT_FILE_HARD, 0, &found_bytes);
     const bool first =
         raft_record_check(found, found_bytes, HARD_BYTES, HARD_SALT) != RAFT_RECORD_GOOD;
     for (uint64_t i = 0; i < 2; i++) {
@@ -101,10 +99,7 @@ static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t 
                                   uint8_t copy[HARD_BYTES])
 {
     uint32_t size_bytes = 0;
-    const uint8_t *record = NULL;
-    if (position < sim_disk_end(env, RAFT_FILE_HARD)) {
-        record = sim_disk_read(env, RAFT_FILE_HARD, position, &size_bytes);
-    }
+    const uint8_t *record = sim_disk_read(env, RAFT_FILE_HARD, position, &size_bytes);
     const enum raft_record state = raft_record_check(record, size_bytes, HARD_BYTES, HARD_SALT);
     if (state == RAFT_RECORD_GOOD) {
         memcpy(copy, record, HARD_BYTES);
