@@ -10,9 +10,10 @@
 
 #include "nodes/process/body.h"
 #include "nodes/process/table.h"
+#include "sim/base/text.h"
 
 enum service { LIN_KV, SEQ_KV, LWW_KV, LIN_TSO, SERVICE_COUNT };
-static const char *const names[SERVICE_COUNT] = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
+static const char *const names[] = {"lin-kv", "seq-kv", "lww-kv", "lin-tso", NULL};
 
 static const char *const messages[] = {"request", "reply", NULL};
 const struct sim_protocol services_protocol = {.name = "services", .messages = messages};
@@ -45,19 +46,10 @@ struct services {
     bool halted;           /* The disk has failed: silent until a restart. */
 };
 
-static uint32_t service_named(const char *name)
-{
-    uint32_t service = 0;
-    while (service < SERVICE_COUNT && strcmp(names[service], name) != 0) {
-        service++;
-    }
-    return service;
-}
-
 uint32_t services_place(const char *name, uint32_t size)
 {
-    const uint32_t service = service_named(name);
-    return service < SERVICE_COUNT ? service % size : SIM_NOBODY;
+    const int service = sim_name_index(names, name);
+    return service >= 0 ? (uint32_t)service % size : SIM_NOBODY;
 }
 
 /* ---- Requests and answers, as JSON ---------------------------------------------------------- */
@@ -313,9 +305,9 @@ static void on_request(struct services *s, struct sim_env *env, const struct sim
     const cJSON *from = cJSON_GetObjectItemCaseSensitive(message, "src");
     const cJSON *id = cJSON_GetObjectItemCaseSensitive(request, "msg_id");
     const char *to = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(message, "dest"));
-    const uint32_t service = to ? service_named(to) : SERVICE_COUNT;
-    if (service < SERVICE_COUNT && cJSON_IsString(from) && cJSON_IsObject(request)) {
-        cJSON *body = serve(s, env, service, event->from, request);
+    const int service = to ? sim_name_index(names, to) : -1;
+    if (service >= 0 && cJSON_IsString(from) && cJSON_IsObject(request)) {
+        cJSON *body = serve(s, env, (uint32_t)service, event->from, request);
         if (id) {
             (void)cJSON_AddItemToObject(body, "in_reply_to", cJSON_Duplicate(id, true));
         }

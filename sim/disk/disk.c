@@ -58,6 +58,13 @@ static void change_push(struct sim_disk *disk, const struct disk_change *change)
     *added = *change;
 }
 
+/* False if the arena is full. */
+static bool change_reserve(struct sim_disk *disk)
+{
+    return !disk->exhausted &&
+           disk_list_reserve(disk->arena, &disk->changes, 1, sizeof(struct disk_change));
+}
+
 static bool has_room(const struct sim_disk *disk, uint64_t old_bytes, uint64_t size_bytes)
 {
     const uint64_t capacity_bytes = disk->knobs->capacity_bytes;
@@ -106,8 +113,7 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
         disk->was_full = disk->was_full || !disk->knobs->is_full; /* By its own node. */
         return SIM_ENOSPC;
     }
-    if (disk->exhausted ||
-        !disk_list_reserve(disk->arena, &disk->changes, 1, sizeof(struct disk_change)) ||
+    if (!change_reserve(disk) ||
         !disk_list_reserve(disk->arena, &cached->slots, 1, sizeof(struct disk_blob *))) {
         return SIM_ENOMEM;
     }
@@ -135,15 +141,11 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
 enum sim_status sim_disk_do_truncate(struct sim_disk *disk, uint32_t file, uint64_t from)
 {
     struct disk_file *changed = file_of(disk, file);
-    if (!changed) {
+    if (!changed || !change_reserve(disk)) {
         return SIM_ENOMEM;
     }
     struct disk_image *cached = &changed->cached;
     const uint64_t end = disk_image_end(cached);
-    if (disk->exhausted ||
-        !disk_list_reserve(disk->arena, &disk->changes, 1, sizeof(struct disk_change))) {
-        return SIM_ENOMEM;
-    }
     if (from >= end) {
         return SIM_OK;
     }
@@ -157,16 +159,12 @@ enum sim_status sim_disk_do_truncate(struct sim_disk *disk, uint32_t file, uint6
 enum sim_status sim_disk_do_discard(struct sim_disk *disk, uint32_t file, uint64_t before)
 {
     struct disk_file *changed = file_of(disk, file);
-    if (!changed) {
+    if (!changed || !change_reserve(disk)) {
         return SIM_ENOMEM;
     }
     struct disk_image *cached = &changed->cached;
     const uint64_t end = disk_image_end(cached);
     assert(before <= POSITION_MAX);
-    if (disk->exhausted ||
-        !disk_list_reserve(disk->arena, &disk->changes, 1, sizeof(struct disk_change))) {
-        return SIM_ENOMEM;
-    }
     if (before <= cached->begin) {
         return SIM_OK;
     }

@@ -110,8 +110,7 @@ uint32_t sim_disk_crash(struct sim_disk *disk)
 {
     const uint32_t lost = lose_changes(disk);
     sim_disk_drop_cache(disk);
-    disk_list_drop_front(&disk->syncs, disk->syncs.count);
-    disk->busy_until_ns = 0;
+    sim_disk_forget_syncs(disk);
     disk->uncovered_bytes = 0;
     return lost;
 }

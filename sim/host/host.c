@@ -3,6 +3,7 @@
  * A message that costs cpu time is handled when that time has passed, which delays its effects.
  * Events that arrive meanwhile wait in the run queue, in order of arrival. A paused host (a garbage
  * collection, a stopped virtual machine) queues everything. */
+#include "sim/base/text.h"
 #include "sim/host/calls.h"
 #include "sim/world/world_internal.h"
 
@@ -477,10 +478,7 @@ bool sim_host_timers_reset(struct sim_world *world, struct sim_env *env)
     for (uint32_t i = 0; i < env->timer_count; i++) {
         env->timers[i] = (struct sim_timer){.deadline_ns = SIM_NEVER, .queued_ns = SIM_NEVER};
     }
-    env->timers_used = 0;
-    while (env->kind->timer_names && env->kind->timer_names[env->timers_used]) {
-        env->timers_used++;
-    }
+    env->timers_used = sim_name_count(env->kind->timer_names);
     return env->timers_used <= env->timer_count ||
            sim_host_timers_grow(world, env, env->timers_used);
 }

@@ -1,5 +1,6 @@
 #include "sim/plan/checks.h"
 
+#include "sim/base/text.h"
 #include "sim/plan/product.h"
 
 #include <stdio.h>
@@ -156,13 +157,6 @@ bool sim_bound_holds(const struct sim_bound *bound, uint64_t value)
     }
 }
 
-static struct sim_check_info bound_info(const struct sim_plan *plan, uint32_t group, uint32_t check)
-{
-    const struct sim_measure m = sim_check_measure(group, check);
-    const struct sim_metric_info info = sim_measure_info(plan, &m);
-    return (struct sim_check_info){info.name, info.summary};
-}
-
 /* ---- Those of a group ------------------------------------------------------------------------ */
 
 /* Never NULL, even though a plan being loaded may have a group of unknown kind. */
@@ -180,7 +174,9 @@ struct sim_check_info sim_check_info(const struct sim_plan *plan, uint32_t group
         return sim_check_infos[check];
     }
     if (sim_check_is_bound(check)) {
-        return bound_info(plan, group, check);
+        const struct sim_measure m = sim_check_measure(group, check);
+        const struct sim_metric_info info = sim_measure_info(plan, &m);
+        return (struct sim_check_info){info.name, info.summary};
     }
     if (check >= SIM_CHECKS_OF_KIND && check - SIM_CHECKS_OF_KIND < kind->check_count) {
         const struct sim_check_kind *own = &kind->checks[check - SIM_CHECKS_OF_KIND];
@@ -247,12 +243,8 @@ static bool has_callers(const struct sim_plan *plan, uint32_t group)
 /* Does a kind with a replicated log promise the invariant? */
 static bool promises(const struct sim_node_kind *kind, uint32_t check)
 {
-    for (uint32_t i = 0; kind->promises && kind->promises[i]; i++) {
-        if (strcmp(kind->promises[i], sim_check_infos[check].name) == 0) {
-            return true;
-        }
-    }
-    return kind->consensus && !kind->promises;
+    return kind->promises ? sim_name_index(kind->promises, sim_check_infos[check].name) >= 0
+                          : kind->consensus != NULL;
 }
 
 /* Is it an invariant of replicated logs? */

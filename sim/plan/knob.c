@@ -1,5 +1,7 @@
 #include "sim/plan/knob.h"
 
+#include "sim/base/text.h"
+
 const struct sim_knob *sim_knob_next(const struct sim_knob *knob)
 {
     const bool holds_rows = knob->type == SIM_KNOB_OBJECT && !knob->part;
@@ -77,15 +79,11 @@ static struct sim_dist standard_dist(const struct sim_knob *knob)
 
 uint64_t sim_knob_maximum(const struct sim_knob *knob)
 {
-    uint64_t choices = 0;
     switch ((enum sim_knob_type)knob->type) {
     case SIM_KNOB_FLAG:
         return 1;
     case SIM_KNOB_CHOICE:
-        while (knob->choices[choices]) {
-            choices++;
-        }
-        return choices - 1;
+        return sim_name_count(knob->choices) - 1;
     case SIM_KNOB_PROBABILITY:
         return SIM_PPM;
     default:

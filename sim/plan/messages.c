@@ -1,13 +1,17 @@
 #include "sim/plan/messages.h"
 
-static bool speaks(const struct sim_node_kind *kind, const struct sim_protocol *protocol)
+#include "sim/base/text.h"
+
+/* The kind's own table of a protocol; NULL if it does not speak it. */
+static const struct sim_protocol *spoken(const struct sim_node_kind *kind,
+                                         const struct sim_protocol *protocol)
 {
     for (uint32_t i = 0; kind && kind->protocols && kind->protocols[i]; i++) {
         if (strcmp(kind->protocols[i]->name, protocol->name) == 0) {
-            return true;
+            return kind->protocols[i];
         }
     }
-    return false;
+    return NULL;
 }
 
 /* Does a group before this one speak the protocol? */
@@ -15,7 +19,7 @@ static bool is_known(const struct sim_plan *plan, uint32_t group,
                      const struct sim_protocol *protocol)
 {
     for (uint32_t g = 0; g < group; g++) {
-        if (speaks(plan->nodes[plan->groups[g].first_node].kind, protocol)) {
+        if (spoken(plan->nodes[plan->groups[g].first_node].kind, protocol)) {
             return true;
         }
     }
@@ -56,25 +60,16 @@ const struct sim_protocol *sim_message_protocol(const struct sim_plan *plan,
         return NULL;
     }
     const struct sim_protocol *protocol = sim_plan_protocol(plan, number / SIM_MESSAGE_SHARED - 1);
-    for (uint32_t i = 0; protocol && kind && kind->protocols && kind->protocols[i]; i++) {
-        if (strcmp(kind->protocols[i]->name, protocol->name) == 0) {
-            if (index) {
-                *index = number % SIM_MESSAGE_SHARED;
-            }
-            return kind->protocols[i];
-        }
+    const struct sim_protocol *own = protocol ? spoken(kind, protocol) : NULL;
+    if (own && index) {
+        *index = number % SIM_MESSAGE_SHARED;
     }
-    return NULL;
+    return own;
 }
 
 static const char *nth(const char *const *names, uint32_t n)
 {
-    for (uint32_t i = 0; names && names[i]; i++) {
-        if (i == n) {
-            return names[i];
-        }
-    }
-    return NULL;
+    return n < sim_name_count(names) ? names[n] : NULL;
 }
 
 const char *sim_message_name(const struct sim_plan *plan, const struct sim_node_kind *kind,
@@ -95,12 +90,7 @@ bool sim_message_is_reply(const struct sim_plan *plan, const struct sim_node_kin
                           uint32_t number)
 {
     const char *name = kind && kind->replies ? sim_message_name(plan, kind, number) : NULL;
-    for (uint32_t i = 0; name && kind->replies[i]; i++) {
-        if (strcmp(kind->replies[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return name && sim_name_index(kind->replies, name) >= 0;
 }
 
 uint32_t sim_message_next(const struct sim_plan *plan, const struct sim_node_kind *kind,

@@ -1,5 +1,7 @@
 #include "sim/plan/plan.h"
 
+#include "sim/base/text.h"
+
 #include <stdlib.h>
 
 const char *const sim_fact_is_node[] = {NULL};
@@ -72,25 +74,24 @@ enum sim_status sim_plan_copy(struct sim_plan *copy, const struct sim_plan *plan
     const size_t pairs = (size_t)plan->zone_count * plan->zone_count;
     *copy = *plan;
     bool whole = copy_array(&copy->zones, plan->zone_count, sizeof *plan->zones);
-    whole = copy_array(&copy->regions, plan->region_count, sizeof *plan->regions) && whole;
-    whole = copy_array(&copy->base_ns, pairs, sizeof *plan->base_ns) && whole;
-    whole = copy_array(&copy->price_nano_per_gb, pairs, sizeof *plan->price_nano_per_gb) && whole;
-    whole = copy_array(&copy->groups, plan->group_count, sizeof *plan->groups) && whole;
-    whole = copy_array(&copy->nodes, plan->node_count, sizeof *plan->nodes) && whole;
-    whole = copy_array(&copy->workloads, plan->workload_count, sizeof *plan->workloads) && whole;
-    whole = copy_array(&copy->script, plan->script_count, sizeof *plan->script) && whole;
-    whole = copy_array(&copy->links, plan->link_count, sizeof *plan->links) && whole;
-    whole = copy_array(&copy->administrators, plan->administrator_count,
-                       sizeof *plan->administrators) &&
-            whole;
-    whole = copy_array(&copy->texts, plan->text_count, sizeof *plan->texts) && whole;
+    whole &= copy_array(&copy->regions, plan->region_count, sizeof *plan->regions);
+    whole &= copy_array(&copy->base_ns, pairs, sizeof *plan->base_ns);
+    whole &= copy_array(&copy->price_nano_per_gb, pairs, sizeof *plan->price_nano_per_gb);
+    whole &= copy_array(&copy->groups, plan->group_count, sizeof *plan->groups);
+    whole &= copy_array(&copy->nodes, plan->node_count, sizeof *plan->nodes);
+    whole &= copy_array(&copy->workloads, plan->workload_count, sizeof *plan->workloads);
+    whole &= copy_array(&copy->script, plan->script_count, sizeof *plan->script);
+    whole &= copy_array(&copy->links, plan->link_count, sizeof *plan->links);
+    whole &=
+        copy_array(&copy->administrators, plan->administrator_count, sizeof *plan->administrators);
+    whole &= copy_array(&copy->texts, plan->text_count, sizeof *plan->texts);
     for (uint32_t i = 0; copy->texts && i < plan->text_count; i++) {
-        whole = copy_array(&copy->texts[i], strlen(plan->texts[i]) + 1, 1) && whole;
+        whole &= copy_array(&copy->texts[i], strlen(plan->texts[i]) + 1, 1);
     }
-    whole = copy_array(&copy->faults, plan->fault_count, sizeof *plan->faults) && whole;
-    whole = copy_array(&copy->swarm, plan->swarm_count, sizeof *plan->swarm) && whole;
-    whole = copy_array(&copy->fates, plan->fate_count, sizeof *plan->fates) && whole;
-    whole = copy_array(&copy->checks, plan->check_count, sizeof *plan->checks) && whole;
+    whole &= copy_array(&copy->faults, plan->fault_count, sizeof *plan->faults);
+    whole &= copy_array(&copy->swarm, plan->swarm_count, sizeof *plan->swarm);
+    whole &= copy_array(&copy->fates, plan->fate_count, sizeof *plan->fates);
+    whole &= copy_array(&copy->checks, plan->check_count, sizeof *plan->checks);
     if (!whole) {
         sim_plan_release(copy); /* All its pointers are now its own, or NULL. */
         return SIM_ENOMEM;
@@ -101,8 +102,7 @@ enum sim_status sim_plan_copy(struct sim_plan *copy, const struct sim_plan *plan
 bool sim_plan_takes_snapshots(const struct sim_plan *plan)
 {
     for (uint32_t i = 0; i < plan->group_count; i++) {
-        const struct sim_node_kind *kind = plan->nodes[plan->groups[i].first_node].kind;
-        if (kind->stopped) {
+        if (sim_plan_group_kind(plan, i)->stopped) {
             return false;
         }
     }
@@ -130,16 +130,8 @@ bool sim_selector_moves(uint32_t kind)
 
 int64_t sim_leader_value(const struct sim_node_kind *kind)
 {
-    if (kind->fact_count == 0 || strcmp(kind->facts[0].name, "role") != 0 ||
-        !kind->facts[0].values) {
-        return -1;
-    }
-    for (int64_t value = 0; kind->facts[0].values[value]; value++) {
-        if (strcmp(kind->facts[0].values[value], "leader") == 0) {
-            return value;
-        }
-    }
-    return -1;
+    const bool has_role = kind->fact_count > 0 && strcmp(kind->facts[0].name, "role") == 0;
+    return has_role ? sim_name_index(kind->facts[0].values, "leader") : -1;
 }
 
 bool sim_selector_may_hold(const struct sim_plan *plan, const struct sim_selector *s, uint32_t node)

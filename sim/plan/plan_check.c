@@ -1,15 +1,7 @@
 /* Validation of every plan before a world runs on it, whatever its source. */
+#include "sim/base/text.h"
 #include "sim/plan/checks.h"
 #include "sim/plan/plan.h"
-
-static uint32_t listed(const char *const *names)
-{
-    uint32_t count = 0;
-    while (names && names[count]) {
-        count++;
-    }
-    return count;
-}
 
 static bool is_name(const char *name)
 {
@@ -65,7 +57,7 @@ bool sim_setting_allows(const struct sim_plan *plan, const struct sim_setting *s
     }
     if (setting->type == SIM_SETTING_BOOL || setting->type == SIM_SETTING_CHOICE) {
         const int64_t choices =
-            setting->type == SIM_SETTING_BOOL ? 2 : (int64_t)listed(setting->choices);
+            setting->type == SIM_SETTING_BOOL ? 2 : (int64_t)sim_name_count(setting->choices);
         return value.low == value.high && value.low >= 0 && value.low < choices;
     }
     return value.low <= value.high && value.low >= setting->minimum &&
@@ -240,7 +232,7 @@ static bool has_setting(const struct sim_node_kind *kind, uint32_t setting)
 
 static bool has_command(const struct sim_node_kind *kind, uint32_t command)
 {
-    return kind && command < listed(kind->commands);
+    return kind && command < sim_name_count(kind->commands);
 }
 
 static bool condition_is_good(const struct sim_condition *when)

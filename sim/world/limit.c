@@ -1,5 +1,6 @@
 /* The limits that end a run early, and how to raise them. */
 #include "sim/base/text.h"
+#include "sim/plan/configuration.h"
 #include "sim/world/world_internal.h"
 
 #include <inttypes.h>
@@ -26,13 +27,9 @@ enum sim_limit sim_world_limit(const struct sim_world *world)
 /* Could the nodes of a group compact their logs, but are set not to? */
 static bool lacks_snapshots(const struct sim_plan *plan, uint32_t group)
 {
-    const struct sim_plan_node *node = &plan->nodes[plan->groups[group].first_node];
-    for (uint32_t i = 0; i < node->kind->setting_count; i++) {
-        if (strcmp(node->kind->settings[i].name, "snapshot_threshold") == 0) {
-            return node->settings[i].low == 0;
-        }
-    }
-    return false;
+    const struct sim_plan_node *node = sim_group_node(plan, group);
+    const uint32_t threshold = sim_setting_named(node->kind, "snapshot_threshold");
+    return threshold != SIM_NOBODY && node->settings[threshold].low == 0;
 }
 
 static void append_memory(const struct sim_world *world, char *text)

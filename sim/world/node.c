@@ -1,4 +1,5 @@
 /* The effects a node may ask for: thin wrappers around the owning module. */
+#include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 #include "sim/process.h"
 #include "sim/world/world_internal.h"
@@ -456,11 +457,7 @@ void sim_tell(struct sim_env *env, uint32_t tell, const uint64_t *words, uint32_
 {
     assert(tell < env->kind->tell_count);
     const struct sim_tell_info *info = &env->kind->tells[tell];
-    uint32_t fields = 0;
-    while (info->fields && info->fields[fields]) {
-        fields++;
-    }
-    assert(count == fields);
+    assert(count == sim_name_count(info->fields));
     for (uint32_t i = 0; !info->quiet && (i == 0 || i < count); i += 2) {
         sim_world_record(env->world, SIM_REC_TELL, env->id, SIM_NOBODY, tell, i,
                          i < count ? words[i] : 0, i + 1 < count ? words[i + 1] : 0);
