@@ -19,9 +19,6 @@ bool sim_bounds_init(struct sim_world *world)
     for (uint32_t i = 0; i < plan->check_count; i++) {
         world->bound_count += sim_check_is_bound(plan->checks[i].check);
     }
-    if (world->bound_count == 0) {
-        return true;
-    }
     world->bounds = sim_world_alloc(world, world->bound_count * sizeof *world->bounds);
     uint32_t count = 0;
     for (uint32_t i = 0; world->bounds && i < plan->check_count; i++) {
@@ -30,7 +27,7 @@ bool sim_bounds_init(struct sim_world *world)
                                                               .check = plan->checks[i].check};
         }
     }
-    return world->bounds != NULL;
+    return count == world->bound_count;
 }
 
 const struct sim_check_state *sim_bounds_state(const struct sim_world *world, uint32_t group,

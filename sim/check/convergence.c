@@ -154,15 +154,13 @@ static void violate_difference(struct sim_convergence *g, uint32_t one, uint32_t
         return;
     }
     size_t i = 0;
-    size_t k = 0;
-    while (i < g->item_count[0] && k < g->item_count[1] &&
-           compare_items(&g->items[0][i], &g->items[1][k]) == 0 &&
-           same_words(&g->items[0][i], &g->items[1][k])) {
+    while (i < g->item_count[0] && i < g->item_count[1] &&
+           compare_items(&g->items[0][i], &g->items[1][i]) == 0 &&
+           same_words(&g->items[0][i], &g->items[1][i])) {
         i++;
-        k++;
     }
     const struct sim_item *a = i < g->item_count[0] ? &g->items[0][i] : NULL;
-    const struct sim_item *b = k < g->item_count[1] ? &g->items[1][k] : NULL;
+    const struct sim_item *b = i < g->item_count[1] ? &g->items[1][i] : NULL;
     assert(a || b);
     const int order = !a ? 1 : !b ? -1 : compare_items(a, b);
     const struct sim_item *object = order > 0 ? b : a;

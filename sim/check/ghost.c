@@ -210,24 +210,26 @@ bool sim_ghost_durable_last(const struct sim_checks *checks, uint32_t node,
     return true;
 }
 
+static bool file_is_empty(const struct sim_disk *disk, uint32_t file)
+{
+    return sim_disk_durable_begin(disk, file) == sim_disk_durable_end(disk, file);
+}
+
 static bool disk_is_empty(const struct sim_disk *disk, const struct sim_consensus *consensus)
 {
-    const uint32_t files[] = {consensus->log_file, consensus->hard_file, consensus->snapshot_file};
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
-        if (sim_disk_durable_begin(disk, files[i]) != sim_disk_durable_end(disk, files[i])) {
-            return false;
-        }
-    }
-    return true;
+    return file_is_empty(disk, consensus->log_file) && file_is_empty(disk, consensus->hard_file) &&
+           file_is_empty(disk, consensus->snapshot_file);
 }
 
 /* A disk that had durable records and now has none was wiped. Raft does not promise to survive
  * that, so the node is not blamed for what it forgot: its terms and votes start anew, and entries
  * that it held still count as held. The rest of the cluster is judged as always: a committed entry
  * that is replaced as a consequence is reported. */
-static void note_wipe(struct sim_ghost_node *ghost, const struct sim_disk *disk)
+void sim_ghost_note_wipe(struct sim_checks *checks, uint32_t node)
 {
-    if (ghost->durable_seen && disk_is_empty(disk, ghost->consensus)) {
+    struct sim_ghost_node *ghost = &checks->nodes[node];
+    const struct sim_disk *disk = checks->world->nodes[node].disk;
+    if (disk && ghost->durable_seen && disk_is_empty(disk, ghost->consensus)) {
         ghost->durable_seen = false;
         ghost->disk_life++;
         ghost->forgiven = ghost->durable_high;
@@ -243,20 +245,6 @@ static void note_wipe(struct sim_ghost_node *ghost, const struct sim_disk *disk)
     }
 }
 
-void sim_ghost_note_wipe(struct sim_checks *checks, uint32_t node)
-{
-    const struct sim_disk *disk = checks->world->nodes[node].disk;
-    if (disk) {
-        note_wipe(&checks->nodes[node], disk);
-    }
-}
-
-static bool snapshot_is_gone(const struct sim_ghost_node *ghost, const struct sim_disk *disk)
-{
-    const uint32_t file = ghost->consensus->snapshot_file;
-    return sim_disk_durable_begin(disk, file) == sim_disk_durable_end(disk, file);
-}
-
 /* Does a node hold an entry that its log does not have? Kept out of line, so that looking into the
  * log needs no registers saved for it. */
 static __attribute__((noinline)) bool holds_without_log(struct sim_checks *checks, uint32_t node,
@@ -269,11 +257,12 @@ static __attribute__((noinline)) bool holds_without_log(struct sim_checks *check
         if (snapshot.a >= index) {
             return true;
         }
-    } else if (ghost->snapshot_last >= index && !snapshot_is_gone(ghost, disk)) {
+    } else if (ghost->snapshot_last >= index &&
+               !file_is_empty(disk, ghost->consensus->snapshot_file)) {
         return true; /* This copy is unreadable. Another one may be whole, else the node cannot
                       * start. */
     }
-    note_wipe(ghost, disk);
+    sim_ghost_note_wipe(checks, node);
     return index <= ghost->forgiven || sim_check_rotten(ghost, index);
 }
 

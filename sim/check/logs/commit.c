@@ -25,6 +25,7 @@
 #include "sim/check/ghost.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 /* The leader's entry at an index, else the entry that was decided there. */
 static bool entry_at(const struct sim_checks *checks, uint32_t node, uint64_t index,
@@ -228,23 +229,18 @@ static void check_match(struct sim_checks *checks, uint32_t node, uint32_t peer,
     if (sim_ghost_holds(checks, peer, match, id)) {
         return;
     }
-    const char *name = checks->world->nodes[node].plan->name;
-    const char *peer_name = sim_check_node_name(checks, peer);
+    char found[48] = "no entry";
     struct sim_label label;
     const struct sim_disk *disk = checks->world->nodes[peer].disk;
     if (disk &&
         sim_disk_durable_label(disk, checks->nodes[peer].consensus->log_file, match, &label)) {
-        sim_check_violate(checks, SIM_CHECK_MATCH_HONEST, node,
-                          "%s, leader of term %" PRIu64 ", believes that %s has entry %" PRIu64
-                          " (term %" PRIu64 "), but that node's disk has an entry of term %" PRIu64
-                          " at that index",
-                          name, view->term, peer_name, match, id.term, label.a);
-    } else {
-        sim_check_violate(checks, SIM_CHECK_MATCH_HONEST, node,
-                          "%s, leader of term %" PRIu64 ", believes that %s has entry %" PRIu64
-                          " (term %" PRIu64 "), but that node's disk has no entry at that index",
-                          name, view->term, peer_name, match, id.term);
+        (void)snprintf(found, sizeof found, "an entry of term %" PRIu64, label.a);
     }
+    sim_check_violate(checks, SIM_CHECK_MATCH_HONEST, node,
+                      "%s, leader of term %" PRIu64 ", believes that %s has entry %" PRIu64
+                      " (term %" PRIu64 "), but that node's disk has %s at that index",
+                      checks->world->nodes[node].plan->name, view->term,
+                      sim_check_node_name(checks, peer), match, id.term, found);
 }
 
 static void check_next(struct sim_checks *checks, uint32_t node, uint32_t peer,

@@ -271,10 +271,6 @@ static void scan_memory(struct sim_checks *checks, uint32_t node, bool whole)
 void sim_check_scan(struct sim_checks *checks, struct sim_ghost_group *group, bool whole)
 {
     for (uint32_t i = 0; i < group->node_count; i++) {
-        const uint32_t node = group->first_node + i;
-        if (!checks->nodes[node].group) {
-            continue;
-        }
-        scan_memory(checks, node, whole);
+        scan_memory(checks, group->first_node + i, whole);
     }
 }
