@@ -304,7 +304,6 @@ static void broker_event(void *state, struct sim_env *env, const struct sim_even
     } while (b->zk && b->state != KAFKA_STOPPED && kafka_zk_deliver(b, env));
 }
 
-static const char *const no_messages[] = {NULL};
 static const char *const commands[] = {[KAFKA_COMMAND_SHUTDOWN] = "controlled_shutdown",
                                        [KAFKA_COMMAND_LEAD] = "take_leadership",
                                        [KAFKA_COMMAND_PREFERRED] = "elect_preferred",
@@ -330,7 +329,6 @@ const struct sim_node_kind kafka_broker_kind = {
     .summary = "A Kafka broker, with partitions, replication and in-sync replicas (ISR).",
     .state_bytes = sizeof(struct kafka_broker),
     .event = broker_event,
-    .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
     .settings = kafka_server_settings,
     .setting_count = KAFKA_SET_COUNT,

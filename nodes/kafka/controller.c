@@ -324,8 +324,6 @@ static void controller_event(void *state, struct sim_env *env, const struct sim_
     settle(c, env);
 }
 
-static const char *const no_messages[] = {NULL};
-
 static void drawn_fields(const void *state, const struct sim_env *env, struct sim_drawn_field *out)
 {
     const uint64_t end = (uint64_t)((const struct kafka_controller *)state)->quorum.log.end;
@@ -338,7 +336,6 @@ const struct sim_node_kind kafka_controller_kind = {
     .state_bytes = sizeof(struct kafka_controller),
     .event = controller_event,
     .drawing = &(const struct sim_drawing){.fields = drawn_fields},
-    .message_names = no_messages,
     .objects = SIM_NO_OBJECTS,
     .settings = kafka_server_settings,
     .setting_count = KAFKA_SET_COUNT,

@@ -364,14 +364,11 @@ static void services_event(void *state, struct sim_env *env, const struct sim_ev
     }
 }
 
-static const char *const no_messages[] = {NULL};
-
 const struct sim_node_kind services_kind = {
     .name = "services",
     .summary = "Maelstrom's built-in services: lin-kv, seq-kv, lww-kv and lin-tso.",
     .state_bytes = sizeof(struct services),
     .event = services_event,
-    .message_names = no_messages,
     .streams = true,
     .protocols = (const struct sim_protocol *const[]){&services_protocol, NULL},
     .objects = SIM_NO_OBJECTS, /* Only programs use it, not clients. */
