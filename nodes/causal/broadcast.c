@@ -28,7 +28,7 @@ static struct causal_write *reserve(struct causal *c, uint32_t origin, uint64_t 
 {
     struct causal_write *room = store_reserve(&c->store, &c->writes[origin], number, sizeof *room);
     if (room) {
-        c->highest[origin] = store_max(c->highest[origin], number);
+        c->highest[origin] = sim_max(c->highest[origin], number);
     }
     return room;
 }
@@ -101,7 +101,7 @@ static void on_gossip(struct causal *c, struct store_packet *m)
     }
     store_begin(s, CAUSAL_WRITES);
     for (uint32_t origin = 0; origin < s->size; origin++) {
-        const uint64_t last = store_min(c->applied[origin], has[origin] + REPAIR_WRITES_MAX);
+        const uint64_t last = sim_min(c->applied[origin], has[origin] + REPAIR_WRITES_MAX);
         for (uint64_t number = has[origin] + 1; number <= last; number++) {
             put_write(s, causal_write_at(c, origin, number));
         }

@@ -60,8 +60,8 @@ void chain_adopt(struct chain *c, struct chain_config config, uint64_t kept)
         }
     }
     c->length = kept;
-    c->replayed = store_min(c->replayed, kept);
-    c->durable = store_min(c->durable, kept);
+    c->replayed = sim_min(c->replayed, kept);
+    c->durable = sim_min(c->durable, kept);
 }
 
 void chain_follow_master(struct chain *c)
@@ -101,8 +101,8 @@ static void apply(void *state, const struct sim_operation *operation)
     }
     c->complete = members_of(c->decided.order); /* The marker has reached the tail. */
     if (operation->key == s->self && c->decided.epoch == c->config.epoch) {
-        c->lease_until_ns = store_max(
-            c->lease_until_ns, operation->value + (uint64_t)sim_setting(s->env, CHAIN_LEASE));
+        c->lease_until_ns = sim_max(c->lease_until_ns,
+                                    operation->value + (uint64_t)sim_setting(s->env, CHAIN_LEASE));
     }
 }
 

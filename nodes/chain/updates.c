@@ -81,7 +81,7 @@ static void commit(struct chain *c, uint64_t end)
         const struct sim_operation *operation = update_at(c, c->committed++);
         /* A new or restarted tail leaves old updates to their clients' retries. */
         store_apply(s, operation,
-                    c->tail == s->self && c->committed > store_max(c->marked, c->replayed));
+                    c->tail == s->self && c->committed > sim_max(c->marked, c->replayed));
     }
     sim_log_moved(s->env, CHAIN_LOG);
     send_up(c, CHAIN_ACK, c->committed);
@@ -130,9 +130,9 @@ void chain_updates_message(struct chain *c, struct store_packet *m)
         c->durable = position;
         (void)chain_commit_at_tail(c);
     } else if (m->kind == CHAIN_ACK) {
-        commit(c, store_min(position, c->durable));
+        commit(c, sim_min(position, c->durable));
     } else if (m->kind == CHAIN_MISSING && position >= c->resent) {
-        c->resent = store_min(c->durable, position + RESEND_UPDATES_MAX);
+        c->resent = sim_min(c->durable, position + RESEND_UPDATES_MAX);
         send_down(c, position, c->resent);
     }
 }

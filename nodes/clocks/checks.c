@@ -55,7 +55,7 @@ static void record(void *state, struct sim_checker *checker, const struct sim_to
     if (told->tell == CLOCKS_TELL_APPENDED) {
         struct event *e = find(events, told->words[0], told->words[1]);
         if (e) {
-            e->offset = store_min(e->offset, told->words[2]);
+            e->offset = sim_min(e->offset, told->words[2]);
         }
         return;
     }
@@ -240,7 +240,7 @@ static const char *broken_bound(const struct events *events, const struct bounds
     uint64_t chain = stamp.time == 0; /* The initial stamp is (0, 0). */
     for (const struct event *a = events->first; a != e; a = a->next) {
         if (happened_before(a, e)) {
-            latest = store_max(latest, a->stamps.wall_ns / b->tick_ns);
+            latest = sim_max(latest, a->stamps.wall_ns / b->tick_ns);
             chain += a->stamps.hybrid.time == stamp.time;
         }
     }
@@ -272,8 +272,8 @@ static void hybrid_bounds(void *state, struct sim_checker *checker)
             sim_checker_violate(checker, e->node, "at event %" PRIu64 " of %s, %s", e->number,
                                 sim_checker_name(checker, e->node), broken);
         }
-        lead_max = store_max(lead_max, e->stamps.hybrid.time - e->stamps.wall_ns / b.tick_ns);
-        count_max = store_max(count_max, e->stamps.hybrid.count);
+        lead_max = sim_max(lead_max, e->stamps.hybrid.time - e->stamps.wall_ns / b.tick_ns);
+        count_max = sim_max(count_max, e->stamps.hybrid.count);
     }
     sim_checker_figure(checker, 0, b.skew_ns);
     sim_checker_figure(checker, 1, lead_max * b.tick_ns);

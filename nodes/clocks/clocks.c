@@ -45,7 +45,7 @@ static void put_tree(struct store *s, const uint32_t *tree)
 
 static void take_tree(struct store_packet *m, uint32_t *tree)
 {
-    const uint64_t count = store_min(store_take(m), ITC_WORDS_MAX);
+    const uint64_t count = sim_min(store_take(m), ITC_WORDS_MAX);
     for (uint64_t i = 0; i < count; i++) {
         tree[i] = (uint32_t)store_take(m);
     }
@@ -76,7 +76,7 @@ static void merge_stamps(struct clocks *c, struct store_packet *m)
     take_tree(m, sent.tree.id);
     take_tree(m, sent.tree.event);
 
-    own->lamport = store_max(own->lamport, sent.lamport);
+    own->lamport = sim_max(own->lamport, sent.lamport);
     own->hybrid = hybrid_max(own->hybrid, sent.hybrid);
     vector_merge(own->vector, sent.vector, c->store.size);
     itc_join(&own->tree, &sent.tree);

@@ -58,7 +58,7 @@ static void check_interval(void *state, struct sim_checker *checker, const struc
     const uint64_t bound_ns = told->words[1];
     const uint64_t read_ns = told->words[0] - bound_ns;
     const uint64_t true_ns = sim_checker_now_ns(checker);
-    const uint64_t error_ns = store_max(read_ns, true_ns) - store_min(read_ns, true_ns);
+    const uint64_t error_ns = sim_max(read_ns, true_ns) - sim_min(read_ns, true_ns);
     sim_checker_exercise(checker);
     if (error_ns > bound_ns) {
         sim_checker_violate(checker, told->node,
@@ -83,7 +83,7 @@ static void check_order(void *state, struct sim_checker *checker, const struct s
     const uint64_t timestamp_ns = told->words[0];
     if (told->tell == VISIBLE) {
         c->node = timestamp_ns >= c->largest_ns ? told->node : c->node;
-        c->largest_ns = store_max(c->largest_ns, timestamp_ns);
+        c->largest_ns = sim_max(c->largest_ns, timestamp_ns);
         c->waited_ns += sim_checker_now_ns(checker) - sim_checker_get(checker, told->node, 0);
         sim_checker_figure(checker, COMMITS, ++c->count);
         sim_checker_figure(checker, COMMIT_WAIT_MEAN, c->waited_ns / c->count);

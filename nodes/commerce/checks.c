@@ -53,7 +53,7 @@ static void count_sales(void *state, struct sim_checker *c, const struct sim_tol
     sim_checker_exercise(c);
     count(c, 0, told->words[2]);
     if (sold > stocked) {
-        count(c, 1, store_min(told->words[2], sold - stocked));
+        count(c, 1, sim_min(told->words[2], sold - stocked));
         sim_checker_violate(c, told->node,
                             "%" PRIu64 " units of item %" PRIu64
                             " are sold, but the stock was %" PRIu64,
@@ -273,8 +273,7 @@ static void time_locks(void *state, struct sim_checker *c, const struct sim_told
     if (told->kind == &warehouse_kind && told->tell == WAREHOUSE_LOCKED) {
         sim_checker_put(c, told->words[0], told->node, now_ns);
     } else if (told->kind == &warehouse_kind) {
-        *longest_ns =
-            store_max(*longest_ns, now_ns - sim_checker_get(c, told->words[0], told->node));
+        *longest_ns = sim_max(*longest_ns, now_ns - sim_checker_get(c, told->words[0], told->node));
         sim_checker_figure(c, 0, *longest_ns);
     }
 }

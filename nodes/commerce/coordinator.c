@@ -230,7 +230,7 @@ void shop_retry(struct shop *shop)
             }
             attempt(shop, order);
         }
-        next_ns = store_min(next_ns, order->due_ns);
+        next_ns = sim_min(next_ns, order->due_ns);
     }
     shop->timer_runs = next_ns != SIM_NEVER;
     if (shop->timer_runs) {

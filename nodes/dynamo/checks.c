@@ -47,7 +47,7 @@ static void lost_observed(void *state, struct sim_checker *checker, uint32_t nod
     const struct dynamo_observation *o = observation;
     if (o->what == DYNAMO_ACKNOWLEDGED) {
         sim_checker_put(checker, map_of(STAMP, o->key), store_digest(o->operation),
-                        store_max(o->object->stamp, stamp_of(checker, o->operation)));
+                        sim_max(o->object->stamp, stamp_of(checker, o->operation)));
     } else if (o->what == DYNAMO_SUPERSEDED && o->operation->function == DYNAMO_REMOVE) {
         sim_checker_put(checker, map_of(REPLACED, o->key), o->operation->value, 1);
     } else if (o->what == DYNAMO_SUPERSEDED) {
@@ -142,7 +142,7 @@ static void judge_key(struct store_writes *writes, struct sim_checker *checker, 
             why = lost_by_timestamp(checker, &row->operation, final, k > first ? stamps[k - 1] : 0);
             /* A late attempt of a retried write may have been stamped after its return. */
             stamps[i] =
-                store_max(stamps[i], row->attempts == 1 ? stamp_of(checker, &row->operation) : 0);
+                sim_max(stamps[i], row->attempts == 1 ? stamp_of(checker, &row->operation) : 0);
         } else if (row->operation.function == SIM_INCREMENT) {
             sum += row->operation.value;
             why = sum > dynamo_sum(final)

@@ -226,10 +226,7 @@ static int by_age(const void *left, const void *right)
 {
     const struct dynamo_entry *a = left;
     const struct dynamo_entry *b = right;
-    if (a->stamp != b->stamp) {
-        return a->stamp < b->stamp ? -1 : 1;
-    }
-    return (a->dot > b->dot) - (a->dot < b->dot);
+    return a->stamp != b->stamp ? sim_compare(a->stamp, b->stamp) : sim_compare(a->dot, b->dot);
 }
 
 /* Replay the insertions from the oldest on, each directly after its predecessor. */

@@ -5,7 +5,7 @@
 uint64_t dynamo_next_stamp(struct dynamo *d)
 {
     const uint64_t wall = (sim_wall_ns(d->store.env) / SIM_US + 1) << DYNAMO_LOGICAL_BITS;
-    d->clock = store_max(wall, d->clock + 1);
+    d->clock = sim_max(wall, d->clock + 1);
     return dynamo_setting(d, DYNAMO_STAMPS) == DYNAMO_HYBRID ? d->clock : wall;
 }
 
@@ -45,7 +45,7 @@ static void apply(struct dynamo *d, struct dynamo_object *object, uint64_t actor
         const struct dynamo_entry *order = list_of(d, object);
         for (size_t i = 0; order && i < object->entry_count; i++) {
             entry.after = order[i].dot;
-            entry.stamp = store_max(entry.stamp, order[i].stamp + 1);
+            entry.stamp = sim_max(entry.stamp, order[i].stamp + 1);
         }
         (void)dynamo_add(object, actor, entry);
         break;
@@ -97,7 +97,7 @@ const struct dynamo_object *dynamo_update(struct dynamo *d, const struct sim_ope
     } else {
         dynamo_merge(object, DYNAMO_DOTTED, dynamo_in(&slot->object), context);
     }
-    object->stamp = store_max(object->stamp + 1, dynamo_next_stamp(d));
+    object->stamp = sim_max(object->stamp + 1, dynamo_next_stamp(d));
     apply(d, object, actor_for(d, slot), operation);
     dynamo_store(d, key, object, 0);
     return object;

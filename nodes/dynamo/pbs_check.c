@@ -90,7 +90,7 @@ static void mark(const struct experiment *e, struct sim_checker *checker, const 
         .outcome = SIM_OUTCOME_OK};
     const bool stale = reads && !e->fresh;
     sim_checker_mark_operation(checker, &row,
-                               stale ? store_max(1, begin_ns - e->step_ns[PBS_WRITTEN]) : 0);
+                               stale ? sim_max(1, begin_ns - e->step_ns[PBS_WRITTEN]) : 0);
 }
 
 static void told(void *state, struct sim_checker *checker, const struct sim_told *t)

@@ -56,7 +56,7 @@ const struct dynamo_object *dynamo_take_object(struct dynamo *d, struct store_pa
     store_take_words(packet, words, count);
     const struct dynamo_object *object = dynamo_object_at(words, count);
     object = object ? object : &dynamo_absent;
-    d->clock = store_max(d->clock, object->stamp);
+    d->clock = sim_max(d->clock, object->stamp);
     return object;
 }
 

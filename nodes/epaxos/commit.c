@@ -52,7 +52,7 @@ static void on_request(struct epaxos *e, uint32_t kind, struct epaxos_message *m
 void epaxos_merge(const struct epaxos *e, struct epaxos_value *value,
                   const struct epaxos_value *other)
 {
-    value->seq = store_max(value->seq, other->seq);
+    value->seq = sim_max(value->seq, other->seq);
     vector_merge(value->deps, other->deps, e->store.size);
 }
 

@@ -81,7 +81,7 @@ static uint32_t fast_quorum(const struct epaxos *e)
     const struct store *s = &e->store;
     const uint32_t f = (s->size - 1) / 2;
     uint32_t quorum = 1U << s->self;
-    while (store_count(quorum) < store_max(f + (f + 1) / 2, store_majority(s))) {
+    while (store_count(quorum) < sim_max(f + (f + 1) / 2, store_majority(s))) {
         uint32_t nearest = SIM_NOBODY;
         for (uint32_t i = 0; i < s->size; i++) {
             if (!(quorum >> i & 1) &&

@@ -14,7 +14,7 @@ static struct epaxos_instance *next_dependency(const struct epaxos *e, struct ep
 {
     struct epaxos_visit *v = &of->visit;
     for (; v->owner < e->store.size; v->owner++, v->number = 0) {
-        v->number = store_max(v->number, e->executed[v->owner]);
+        v->number = sim_max(v->number, e->executed[v->owner]);
         while (v->number < of->vote.value.deps[v->owner]) {
             struct epaxos_instance *next = epaxos_at(e, v->owner, ++v->number);
             if (!next->executed &&
@@ -73,11 +73,11 @@ static void search(struct epaxos *e, struct epaxos_instance *root, epaxos_apply_
             if (at->visit.low == at->visit.index) {
                 execute_component(e, &top, at->visit.below, apply);
             } else {
-                parent->visit.low = store_min(parent->visit.low, at->visit.low);
+                parent->visit.low = sim_min(parent->visit.low, at->visit.low);
             }
             at = parent;
         } else if (at && next->visit.index > before) {
-            at->visit.low = store_min(at->visit.low, next->visit.index);
+            at->visit.low = sim_min(at->visit.low, next->visit.index);
         } else if (blocker(e, next)) {
             for (; top; top = top->visit.below) {
                 top->visit.blocker = blocker(e, next);

@@ -44,7 +44,7 @@ bool epaxos_add_conflicts(struct epaxos *e, const struct epaxos_instance *instan
     const uint64_t *summary =
         row + (sim_function_reads(value->operation.function) ? ROW_WRITES : ROW_ALL);
     bool changed = summary[0] >= value->seq;
-    value->seq = store_max(value->seq, summary[0] + 1);
+    value->seq = sim_max(value->seq, summary[0] + 1);
     for (uint32_t i = 0; i < e->store.size; i++) {
         /* The command leader has already ordered its own commands. */
         if (summary[1 + i] > value->deps[i] && (i != instance->owner || i == e->store.self)) {
@@ -57,8 +57,8 @@ bool epaxos_add_conflicts(struct epaxos *e, const struct epaxos_instance *instan
 
 static void summarise(uint64_t *summary, const struct epaxos_instance *instance)
 {
-    summary[0] = store_max(summary[0], instance->vote.value.seq);
-    summary[1 + instance->owner] = store_max(summary[1 + instance->owner], instance->number);
+    summary[0] = sim_max(summary[0], instance->vote.value.seq);
+    summary[1 + instance->owner] = sim_max(summary[1 + instance->owner], instance->number);
 }
 
 static void note_commit(struct epaxos *e, const struct epaxos_instance *instance)

@@ -146,7 +146,7 @@ static void check_snapshot(void *state, struct sim_checker *c, const struct sim_
         return;
     }
     const int64_t replayed = balance_at(trail_of(c), w[0], w[1]);
-    *loaded_max = store_max(*loaded_max, w[3]);
+    *loaded_max = sim_max(*loaded_max, w[3]);
     sim_checker_figure(c, 0, *loaded_max);
     if (w[3] < w[1]) {
         sim_checker_exercise(c);
@@ -260,7 +260,7 @@ static void check_rebuild(void *state, struct sim_checker *c, const struct sim_t
         sim_checker_put(c, told->node, w[0], sim_checker_now_ns(c));
     } else if (told->tell == ES_TELL_REBUILT) {
         *longest_ns =
-            store_max(*longest_ns, sim_checker_now_ns(c) - sim_checker_get(c, told->node, w[0]));
+            sim_max(*longest_ns, sim_checker_now_ns(c) - sim_checker_get(c, told->node, w[0]));
         sim_checker_figure(c, 0, *longest_ns);
         sim_checker_exercise(c);
         if (w[2] > 0) {
@@ -285,7 +285,7 @@ static void measure_lag(void *state, struct sim_checker *c, const struct sim_tol
         const struct trail *t = trail_of(c);
         sim_histogram_add(&lag->times_ns,
                           sim_checker_now_ns(c) - get(t, COMMIT_NS, told->words[0]));
-        lag->events_max = store_max(lag->events_max, t->count - get(t, ORDINAL, told->words[0]));
+        lag->events_max = sim_max(lag->events_max, t->count - get(t, ORDINAL, told->words[0]));
     }
 }
 
@@ -314,7 +314,7 @@ static struct comparison compare(const struct sim_checker *c, const struct trail
         if (!state || !es_projected(state, stream, &live)) {
             result.ready = false;
         } else if (memcmp(&live, replayed, sizeof live) != 0) {
-            result.missing += replayed->count - store_min(live.count, replayed->count);
+            result.missing += replayed->count - sim_min(live.count, replayed->count);
             result.differing++;
             result.stream = stream;
             result.balance = (int64_t)live.balance;

@@ -119,7 +119,7 @@ static void index_event(struct event_store *es, const struct stored *row)
         id->value = version->value = row->position;
         es->versions[stream]++;
     }
-    es->sequence = store_max(es->sequence, row->position);
+    es->sequence = sim_max(es->sequence, row->position);
     es->time_ns = row->time_ns;
     STORE_PACKET(s, 0, row->position, row->event, row->time_ns);
     store_send_durable(s, s->self);
@@ -143,7 +143,7 @@ static const struct stored *commit(struct event_store *es, uint64_t event, uint6
     if (row) {
         row->event = event - es_version(event) + version;
         row->time_ns =
-            sim_setting(s->env, MONOTONIC_TIME) ? store_max(time_ns, es->time_ns) : time_ns;
+            sim_setting(s->env, MONOTONIC_TIME) ? sim_max(time_ns, es->time_ns) : time_ns;
         if (!has_kafka(es)) {
             store_save_row(s, 0, row);
         }
@@ -262,7 +262,7 @@ static void serve_poll(struct event_store *es, struct store_packet *request)
     uint64_t horizon = UINT64_MAX;
     for (uint32_t i = 0; i < TRANSACTIONS_MAX; i++) {
         if (es->transactions[i].position) {
-            horizon = store_min(horizon, es->transactions[i].position);
+            horizon = sim_min(horizon, es->transactions[i].position);
         }
     }
     STORE_PACKET(&es->store, ES_PAGE, number, horizon);

@@ -79,7 +79,7 @@ struct es_account {
 static inline void es_fold(struct es_account *account, uint64_t event)
 {
     account->balance += (uint64_t)es_amount(event);
-    account->version = store_max(account->version, es_version(event));
+    account->version = sim_max(account->version, es_version(event));
     account->count++;
     account->digest = sim_mix64(account->digest ^ event);
 }

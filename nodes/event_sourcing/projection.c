@@ -46,7 +46,7 @@ bool es_projected(const void *state, uint64_t stream, struct es_account *account
 static void save_checkpoint(struct projection *p, uint64_t position)
 {
     struct projection_cursor cursor = p->cursor;
-    cursor.position = store_max(cursor.position, position);
+    cursor.position = sim_max(cursor.position, position);
     store_save_row(&p->store, PROJECTION_CURSOR, &cursor);
 }
 
@@ -108,7 +108,7 @@ static void apply(struct projection *p, uint64_t position, uint64_t event)
                           ? store_row(s, &p->tables[PROJECTION_ROWS],
                                       p->cursor.generation * ES_STREAMS + es_stream(event))
                           : NULL;
-    p->cursor.position = store_max(p->cursor.position, position);
+    p->cursor.position = sim_max(p->cursor.position, position);
     if (gap) {
         gap->until_ns = 0;
     }
@@ -170,7 +170,7 @@ static void serve_query(struct projection *p, struct store_packet *request)
     const struct sim_operation query = store_take_operation(request);
     const struct es_account account =
         account_of(p, c->generation - (c->old_position > 0), query.key);
-    const bool current = store_take(request) <= store_max(c->position, c->old_position);
+    const bool current = store_take(request) <= sim_max(c->position, c->old_position);
     es_begin(&p->store, ES_RESULT, &query);
     store_put_words(&p->store,
                     (uint64_t[]){current ? SIM_ANSWER_OK : SIM_ANSWER_REFUSED, account.balance,

@@ -78,7 +78,7 @@ bool projection_take_page(struct projection *p, struct store_packet *page)
     p->answered_ns = p->polled_ns;
     while (p->page_count < count && may_pass(p, last, p->page[p->page_count].position,
                                              p->page[count - 1].position, horizon)) {
-        last = store_max(last, p->page[p->page_count++].position);
+        last = sim_max(last, p->page[p->page_count++].position);
     }
     return true;
 }

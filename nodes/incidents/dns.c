@@ -116,7 +116,7 @@ static void enactor_event(void *state, struct sim_env *env, const struct sim_eve
         sim_timer_set(env, CLEAN_UP_TIMER, incident_setting(env, STEP_TIME));
     } else if (timer) {
         incident_send(env, zone, &dns, CLEAN_UP,
-                      e->plan - store_min(e->plan, incident_setting(env, KEPT_PLANS)), 0);
+                      e->plan - sim_min(e->plan, incident_setting(env, KEPT_PLANS)), 0);
         e->plan = 0;
     } else if (incident_receive(event, plans) && !e->plan && plans[0] > plans[1]) {
         e->plan = plans[0];

@@ -32,7 +32,7 @@ static const struct sim_setting settings[SETTING_COUNT] = {
 
 static uint32_t place_of(const struct sim_env *env, uint32_t node)
 {
-    return (uint32_t)store_min(node - sim_group_member(env, 0), sim_group_size(env));
+    return (uint32_t)sim_min(node - sim_group_member(env, 0), sim_group_size(env));
 }
 
 static void announce(struct sim_env *env)

@@ -77,7 +77,7 @@ static void scale(struct web_tier *w, struct sim_env *env)
     w->saturated_intervals = w->refused ? w->saturated_intervals + 1 : 0;
     if (w->saturated_intervals >= incident_setting(env, SCALE_OUT_AFTER) && !w->provisioning &&
         w->hosts < HOSTS_MAX) {
-        w->provisioning = store_min(incident_setting(env, SCALE_OUT_BY), HOSTS_MAX - w->hosts);
+        w->provisioning = sim_min(incident_setting(env, SCALE_OUT_BY), HOSTS_MAX - w->hosts);
         sim_log(env, "orders %" PRIu64 " host%s%s", w->provisioning, SIM_PLURAL(w->provisioning),
                 w->provisioning > incident_setting(env, PROVISION_LIMIT)
                     ? ", which overloads the provisioning service"

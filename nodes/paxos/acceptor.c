@@ -8,7 +8,7 @@ void paxos_keep(struct paxos *p, uint64_t slot, uint64_t ballot,
     struct paxos_slot *kept = store_reserve(&p->store, &p->slots, slot, sizeof *kept);
     if (kept && ballot >= kept->ballot) {
         *kept = (struct paxos_slot){ballot, *operation};
-        p->last = store_max(p->last, slot);
+        p->last = sim_max(p->last, slot);
     }
 }
 
@@ -25,7 +25,7 @@ void paxos_raise(struct paxos *p, uint64_t ballot)
 void paxos_learn(struct paxos *p, uint64_t chosen)
 {
     const uint64_t before = p->chosen;
-    while (p->chosen < store_min(chosen, p->last)) {
+    while (p->chosen < sim_min(chosen, p->last)) {
         const struct sim_operation operation = paxos_slot(p, ++p->chosen)->operation;
         if (operation.sequence != 0) {
             p->apply(p, &operation);
@@ -97,5 +97,5 @@ void paxos_on_accept(struct paxos *p, struct store_packet *m)
     STORE_PACKET(s, PAXOS_ACCEPTED, ballot, p->through, slot - 1);
     store_send_durable(s, m->from);
     /* A slot of an older ballot may hold a value other than the chosen one. */
-    paxos_learn(p, store_min(chosen, p->through));
+    paxos_learn(p, sim_min(chosen, p->through));
 }

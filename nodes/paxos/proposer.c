@@ -76,10 +76,10 @@ void paxos_on_accepted(struct paxos *p, struct store_packet *m)
     const uint64_t through = store_take(m);
     const uint64_t offered = store_take(m);
     struct paxos_peer *peer = &p->peers[m->from];
-    peer->through = store_max(peer->through, through);
+    peer->through = sim_max(peer->through, through);
     peer->heard_ns = sim_monotonic_ns(p->store.env);
     if (through < offered && through >= peer->resent) { /* Its log has a hole. */
-        peer->resent = store_min(p->last, through + RESEND_SLOTS_MAX);
+        peer->resent = sim_min(p->last, through + RESEND_SLOTS_MAX);
         compose_accept(p, through + 1, peer->resent);
         store_send(&p->store, m->from);
     }

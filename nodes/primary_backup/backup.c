@@ -44,7 +44,7 @@ void pb_on_append(struct pb *p, uint64_t epoch, struct store_packet *message)
             pb_write(p, index, entry);
         }
     }
-    pb_commit(p, store_min(commit_index, index), SIM_NEVER);
+    pb_commit(p, sim_min(commit_index, index), SIM_NEVER);
     PB_COMPOSE(p, PB_APPEND_RESULT, epoch, true, index, pb_entry(p, index)->digest);
     pb_acknowledge(p, message->from);
 }

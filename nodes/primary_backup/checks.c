@@ -94,7 +94,7 @@ static void single_observed(void *state, struct sim_checker *checker, uint32_t n
         newest->node = node;
         newest->since_ns = now_ns;
     } else if (node != newest->node) {
-        newest->split_max_ns = store_max(newest->split_max_ns, now_ns - newest->since_ns);
+        newest->split_max_ns = sim_max(newest->split_max_ns, now_ns - newest->since_ns);
         sim_checker_figure(checker, 0, newest->split_max_ns);
         sim_checker_violate(checker, node,
                             "%s accepts an operation as the primary of epoch %" PRIu64

@@ -60,8 +60,8 @@ static struct sim_value standard(const struct sim_plan_node *node, uint32_t sett
         v[PB_MODE].low != PB_ASYNC) {
         value.low = value.high = PB_OF_QUORUM;
     } else if (setting == PB_FAILOVER_TIMEOUT && 3 * v[PB_HEARTBEAT].low > value.low) {
-        value.low = value.high = (int64_t)store_min(
-            3 * (uint64_t)v[PB_HEARTBEAT].low, (uint64_t)node->kind->settings[setting].maximum);
+        value.low = value.high = (int64_t)sim_min(3 * (uint64_t)v[PB_HEARTBEAT].low,
+                                                  (uint64_t)node->kind->settings[setting].maximum);
     }
     value = store_default(defaults, v[PB_PROFILE].low, setting, value);
     if (is_patroni(v) && v[PB_LEASE].low >= PATRONI_TTL_MIN &&

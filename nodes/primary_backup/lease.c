@@ -39,7 +39,7 @@ void pb_await_renewal(struct pb *p)
     const uint64_t timeout_ns = pb_setting(p, PB_RETRY_TIMEOUT);
     if (timeout_ns > 0 && !p->primary.renewing_since_ns) {
         p->primary.renewing_since_ns = pb_now_ns(p);
-        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, store_min(RETRY_NS, timeout_ns));
+        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, sim_min(RETRY_NS, timeout_ns));
     }
 }
 
@@ -55,7 +55,7 @@ void pb_retry_renewal(struct pb *p)
         pb_set_epoch(p, p->epoch, SIM_NOBODY);
     } else {
         pb_renew_lease(p);
-        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, store_min(RETRY_NS, end_ns - pb_now_ns(p)));
+        sim_timer_set(p->store.env, PB_TIMER_RENEWAL, sim_min(RETRY_NS, end_ns - pb_now_ns(p)));
     }
 }
 
@@ -75,7 +75,7 @@ void pb_on_lease_result(struct pb *p, uint64_t epoch, struct store_packet *messa
         begin_ns = pb_now_ns(p);
     }
     primary->lease_until_ns[monitor] =
-        store_max(primary->lease_until_ns[monitor], begin_ns + pb_setting(p, PB_LEASE));
+        sim_max(primary->lease_until_ns[monitor], begin_ns + pb_setting(p, PB_LEASE));
     if (store_take(message) == primary->sync_set.version) {
         primary->recorded_by |= 1U << monitor;
     }
@@ -97,7 +97,7 @@ void pb_update_sync_set(struct pb *p)
         if (i != p->store.self && progress->matched < p->last_index &&
             pb_now_ns(p) - progress->advanced_ns > pb_setting(p, PB_SYNC_TIMEOUT)) {
             primary->wanted &= ~(1U << i);
-        } else if (progress->matched >= store_max(p->commit_index, primary->first_index)) {
+        } else if (progress->matched >= sim_max(p->commit_index, primary->first_index)) {
             primary->wanted |= 1U << i;
             members |= 1U << i;
         }

@@ -53,7 +53,7 @@ static void trust(struct pb *p, uint64_t age_ns)
             : pb_setting(p, PB_DOWN_AFTER);
     if (age_ns < length_ns) {
         p->monitor.trusted_until_ns =
-            store_max(p->monitor.trusted_until_ns, pb_now_ns(p) + length_ns - age_ns);
+            sim_max(p->monitor.trusted_until_ns, pb_now_ns(p) + length_ns - age_ns);
     }
 }
 
@@ -87,7 +87,7 @@ void pb_on_status(struct pb *p, uint64_t epoch, struct store_packet *message)
     struct pb_monitor *m = &p->monitor;
     const uint32_t server = message->from - p->servers.first;
     const bool is_primary = store_take(message);
-    m->server_epoch = store_max(m->server_epoch, epoch);
+    m->server_epoch = sim_max(m->server_epoch, epoch);
     if (is_primary && epoch == m->server_epoch) {
         see_primary(p, epoch, server);
     } else if (server == m->primary) {
@@ -221,7 +221,7 @@ void pb_on_is_down(struct pb *p, uint64_t epoch, struct store_packet *message)
 void pb_on_is_down_result(struct pb *p, uint64_t epoch, struct store_packet *message)
 {
     struct pb_monitor *m = &p->monitor;
-    const uint64_t quorum = store_min(pb_setting(p, PB_QUORUM), p->monitors.size);
+    const uint64_t quorum = sim_min(pb_setting(p, PB_QUORUM), p->monitors.size);
     if (store_take(message) + ROUNDS_VALID <= m->round) {
         return;
     }
@@ -254,7 +254,7 @@ void pb_monitor_campaign(struct pb *p)
     }
     m->phase = PB_WATCHING;
     if (suspects(p)) {
-        vote(p, store_max(m->epoch, m->highest_epoch) + 1, p->store.self);
+        vote(p, sim_max(m->epoch, m->highest_epoch) + 1, p->store.self);
         m->phase = PB_CAMPAIGNING;
         m->votes = 0;
         m->newest_set = m->sync_set;

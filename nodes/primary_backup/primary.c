@@ -66,7 +66,7 @@ static uint64_t shippable_index(const struct pb *p, uint32_t backup)
 static void ship(struct pb *p, uint32_t backup, bool always)
 {
     struct pb_progress *progress = &p->primary.progress[backup];
-    const uint64_t last = store_min(shippable_index(p, backup), progress->sent + BATCH_ENTRIES);
+    const uint64_t last = sim_min(shippable_index(p, backup), progress->sent + BATCH_ENTRIES);
     if (backup == p->store.self || durable_index(p) == 0 || (!always && progress->sent >= last)) {
         return;
     }
@@ -119,7 +119,7 @@ static bool is_replicated(const struct pb *p, uint64_t index)
 /* Entries of earlier epochs commit only together with the no-op (Raft paper, section 5.4.2). */
 void pb_advance_commit(struct pb *p)
 {
-    const uint64_t before = store_max(p->commit_index, p->primary.first_index - 1);
+    const uint64_t before = sim_max(p->commit_index, p->primary.first_index - 1);
     uint64_t index = before;
     while (index < durable_index(p) && is_replicated(p, index + 1)) {
         index++;
@@ -157,11 +157,11 @@ void pb_on_append_result(struct pb *p, uint64_t epoch, struct store_packet *mess
     }
     progress->heard_ns = pb_now_ns(p);
     if (!accepted) {
-        progress->sent = store_min(progress->sent, index);
-        progress->matched = store_min(progress->matched, index);
+        progress->sent = sim_min(progress->sent, index);
+        progress->matched = sim_min(progress->matched, index);
     } else if (index > progress->matched && store_take(message) == pb_entry(p, index)->digest) {
         progress->matched = index;
-        progress->sent = store_max(progress->sent, index);
+        progress->sent = sim_max(progress->sent, index);
         progress->advanced_ns = progress->heard_ns;
         p->primary.fell_back &= store_count(servers_with(p, p->commit_index)) < pb_write_quorum(p);
         pb_update_sync_set(p);

@@ -150,7 +150,7 @@ static void on_message(void *state, struct store_packet *message)
 {
     struct pb *p = state;
     const uint64_t epoch = store_take(message);
-    p->monitor.highest_epoch = store_max(p->monitor.highest_epoch, epoch);
+    p->monitor.highest_epoch = sim_max(p->monitor.highest_epoch, epoch);
     if (message->kind < PB_MESSAGE_COUNT) {
         receivers[message->kind](p, epoch, message);
     }

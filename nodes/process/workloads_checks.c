@@ -252,13 +252,6 @@ static const struct sim_figure stable_latencies[] = {
 };
 #define STABLE_LATENCIES (sizeof stable_latencies / sizeof *stable_latencies)
 
-static int compare_times(const void *left, const void *right)
-{
-    const uint64_t a = *(const uint64_t *)left;
-    const uint64_t b = *(const uint64_t *)right;
-    return (a > b) - (a < b);
-}
-
 /* As Jepsen's checker set-full: only an element that the latest read has is stable. */
 static void measure_latencies(const struct delivered *delivered, struct sim_checker *checker)
 {
@@ -274,7 +267,7 @@ static void measure_latencies(const struct delivered *delivered, struct sim_chec
         }
     }
     if (count > 0) {
-        sim_sort(times, count, sizeof *times, compare_times);
+        sim_sort(times, count, sizeof *times, sim_compare_words);
     }
     for (uint32_t i = 0; i < STABLE_LATENCIES; i++) {
         const size_t place = (size_t)(count * percents[i] / 100);

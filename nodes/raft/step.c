@@ -151,9 +151,7 @@ static void on_synced(struct raft *r, struct sim_env *env, const struct sim_even
         raft_halt(r, env);
         return;
     }
-    if (r->sync_last > r->log.durable) {
-        r->log.durable = r->sync_last;
-    }
+    r->log.durable = sim_max(r->log.durable, r->sync_last);
     r->hard_durable = r->sync_hard;
     if (SIM_UNLIKELY(r->sync_snapshot != 0)) {
         raft_snapshot_durable(r, env);

@@ -51,7 +51,7 @@ static void submit_write(struct sequential *n, const struct sim_operation *opera
         return;
     }
     if (paxos_submit(&n->paxos, operation)) {
-        writer[1] = store_max(writer[1], operation->sequence);
+        writer[1] = sim_max(writer[1], operation->sequence);
     } else if (writer[1] != operation->sequence) { /* Else an earlier copy may still be chosen. */
         sim_reply(env, operation->client, operation->sequence, SIM_ANSWER_REFUSED, 0);
     }

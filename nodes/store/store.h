@@ -14,6 +14,7 @@
 #include "nodes/base/grow.h"
 #include "nodes/base/settings.h"
 #include "nodes/kv/kv.h"
+#include "sim/base/sort.h"
 #include "sim/plan/configuration.h"
 
 #define STORE_NODES_MAX 12
@@ -137,16 +138,6 @@ static inline uint32_t store_majority(const struct store *s)
 static inline uint32_t store_count(uint32_t places)
 {
     return (uint32_t)__builtin_popcount(places);
-}
-
-static inline uint64_t store_max(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
-static inline uint64_t store_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 /* A value of a setting that is a duration or a range of durations, drawn at random. */

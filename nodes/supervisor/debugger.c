@@ -139,7 +139,7 @@ static const char *access_memory(const char *packet)
     uint8_t data[PACKET_BYTES / 2];
     char *at;
     const off_t address = (off_t)strtoull(packet + 1, &at, 16);
-    const size_t size_bytes = smaller(strtoull(at + (*at == ','), &at, 16), sizeof data);
+    const size_t size_bytes = sim_min(strtoull(at + (*at == ','), &at, 16), sizeof data);
     const int memory = open_in_proc("mem");
     const ssize_t count =
         packet[0] == 'm'

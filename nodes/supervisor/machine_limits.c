@@ -36,8 +36,8 @@ static void check_pace(struct machine *m, const struct thread *t)
         cpu_ns += process->first ? guest_cpu_ns(&process->first->guest) : 0;
     }
     const uint64_t allowed_ns = SLOWDOWN_MAX * (now_ns(m) - m->pace.now_ns);
-    m->pace.excess_ns += cpu_ns - smaller(cpu_ns, m->pace.cpu_ns);
-    m->pace.excess_ns -= smaller(m->pace.excess_ns, allowed_ns);
+    m->pace.excess_ns += cpu_ns - sim_min(cpu_ns, m->pace.cpu_ns);
+    m->pace.excess_ns -= sim_min(m->pace.excess_ns, allowed_ns);
     m->pace.cpu_ns = cpu_ns;
     m->pace.now_ns = now_ns(m);
     if (m->pace.excess_ns > COMPUTING_S_MAX * SIM_S) {

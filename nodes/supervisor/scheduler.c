@@ -45,7 +45,7 @@ static void charge_call(struct thread *t)
     m->busy_until_ns =
         (m->busy_until_ns > now_ns(m) ? m->busy_until_ns : now_ns(m)) + BUSY_EVERY_NS;
     const uint64_t excess_calls = (m->busy_until_ns - now_ns(m)) / BUSY_EVERY_NS;
-    const uint64_t nominal_ns = CALL_NS << smaller(excess_calls / BUSY_CALLS, 9);
+    const uint64_t nominal_ns = CALL_NS << sim_min(excess_calls / BUSY_CALLS, 9);
     const uint64_t ns = nominal_ns * SIM_PPM / sim_cpu_speed_ppm(m->env);
     m->shared.page->now_ns += ns;
     t->cpu_ns += ns;
@@ -110,7 +110,7 @@ static uint64_t wake_threads(struct machine *m)
                              (t->wait == WAIT_FILE && file_events(t->file) & t->events)))) {
                 call_retry(t);
             }
-            next_ns = smaller(next_ns, t->deadline_ns);
+            next_ns = sim_min(next_ns, t->deadline_ns);
         }
         m->changed |= changed && m->stops;
     } while (m->changed && !m->stops);

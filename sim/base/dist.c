@@ -2,6 +2,8 @@
  * never gives a smaller sample (but for the last bit of a rounding). */
 #include "sim/base/dist.h"
 
+#include "sim/base/sort.h"
+
 #define PPB UINT64_C(1000000000)
 #define MEDIAN_PPB (PPB / 2)
 #define LN2_Q64 UINT64_C(0xb17217f7d1cf79ab)
@@ -9,11 +11,6 @@
 #define LOG2_E_PPM_Q60 UINT64_C(0x183453f908f)    /* log2(e) / 10^6 */
 #define Q56_64 (UINT64_C(64) << 56)               /* 64.0 in Q8.56 */
 #define P999 (UINT64_MAX / 1000 * 999)            /* The u1 of the 99.9th percentile. */
-
-static inline uint64_t at_most(uint64_t value, uint64_t limit)
-{
-    return value < limit ? value : limit;
-}
 
 /* How unlikely it is to exceed the sample at u1, in bits: -log2(1 - p), in Q8.56. The chance
  * is taken as the odd number of 2^-64 next to 1 - p, hence never 0 and never 1. */
@@ -46,7 +43,7 @@ static uint64_t lognormal(uint64_t median, uint64_t sigma_ppm, uint64_t u1)
     const uint64_t z_q60 = sim_normal_q60((below ? u1 : ~u1) | 1);
     /* Sigma is at most 10, so this fits; the product is Q8.120 and its high half Q8.56. */
     const uint64_t sigma_log2_e_q60 = sigma_ppm * LOG2_E_PPM_Q60;
-    const uint64_t e = at_most(sim_mulhi64(z_q60, sigma_log2_e_q60), Q56_64 - 1);
+    const uint64_t e = sim_min(sim_mulhi64(z_q60, sigma_log2_e_q60), Q56_64 - 1);
     return scale(median, below ? Q56_64 - e : Q56_64 + e);
 }
 
@@ -54,7 +51,7 @@ static uint64_t lognormal(uint64_t median, uint64_t sigma_ppm, uint64_t u1)
 static uint64_t pareto(uint64_t minimum, uint64_t alpha_ppm, uint64_t u1)
 {
     const uint64_t inverse_q44 = (SIM_PPM << 44) / alpha_ppm;
-    const uint64_t e = at_most(sim_mul_shift(tail_bits(u1), inverse_q44, 44), Q56_64 - 1);
+    const uint64_t e = sim_min(sim_mul_shift(tail_bits(u1), inverse_q44, 44), Q56_64 - 1);
     return scale(minimum, Q56_64 + e);
 }
 
@@ -62,7 +59,7 @@ static uint64_t pareto(uint64_t minimum, uint64_t alpha_ppm, uint64_t u1)
 static uint64_t share_q32(uint64_t part, uint64_t whole)
 {
     const unsigned zeros = (unsigned)__builtin_clzll(whole);
-    return at_most((part << zeros) / (whole << zeros >> 32), UINT32_MAX);
+    return sim_min((part << zeros) / (whole << zeros >> 32), UINT32_MAX);
 }
 
 static uint64_t quantiles(const struct sim_dist_point *points, uint32_t count, uint64_t u1)
@@ -89,7 +86,7 @@ static uint64_t quantiles(const struct sim_dist_point *points, uint32_t count, u
         const uint64_t from_bits = LOG2_PPB_Q56 - sim_log2_q56(PPB - from->ppb);
         const uint64_t to_bits = LOG2_PPB_Q56 - sim_log2_q56(PPB - to->ppb);
         const uint64_t bits = tail_bits(u1);
-        share = share_q32(bits > from_bits ? at_most(bits, to_bits) - from_bits : 0,
+        share = share_q32(bits > from_bits ? sim_min(bits, to_bits) - from_bits : 0,
                           to_bits - from_bits);
     }
     return from->value + sim_mul_shift(to->value - from->value, share, 32);
@@ -147,12 +144,12 @@ static __attribute__((noinline)) uint64_t sample_any(const struct sim_dist *dist
     } else {
         value = sample_simple(dist->kind, dist->a, dist->b, u1);
     }
-    return at_most(value, limit_of(dist));
+    return sim_min(value, limit_of(dist));
 }
 
 uint64_t sim_dist_sample_varied(const struct sim_dist *dist, uint64_t u1, uint64_t u2)
 {
-    return dist->kind == SIM_DIST_UNIFORM ? at_most(uniform(dist->a, dist->b, u1), limit_of(dist))
+    return dist->kind == SIM_DIST_UNIFORM ? sim_min(uniform(dist->a, dist->b, u1), limit_of(dist))
                                           : sample_any(dist, u1, u2);
 }
 
@@ -176,9 +173,8 @@ static uint64_t high_mixture(const struct sim_dist *dist)
     uint64_t high = 0;
     for (uint32_t i = 0; i < dist->count; i++) {
         const struct sim_dist_part *part = &dist->parts[i];
-        const uint64_t part_high = high_simple(part->kind, part->a, part->b);
-        if (part->weight_ppm > 0 && part_high > high) {
-            high = part_high;
+        if (part->weight_ppm > 0) {
+            high = sim_max(high, high_simple(part->kind, part->a, part->b));
         }
     }
     return high;
@@ -190,13 +186,13 @@ uint64_t sim_dist_high(const struct sim_dist *dist)
     switch (dist->kind) {
     case SIM_DIST_CONSTANT:
     case SIM_DIST_UNIFORM:
-        return at_most(high_simple(dist->kind, dist->a, dist->b), limit);
+        return sim_min(high_simple(dist->kind, dist->a, dist->b), limit);
     case SIM_DIST_QUANTILES:
-        return at_most(dist->points[dist->count - 1].value, limit);
+        return sim_min(dist->points[dist->count - 1].value, limit);
     case SIM_DIST_MIXTURE:
-        return dist->cap ? dist->cap : at_most(high_mixture(dist), limit);
+        return dist->cap ? dist->cap : sim_min(high_mixture(dist), limit);
     default:
-        return dist->cap ? dist->cap : at_most(high_simple(dist->kind, dist->a, dist->b), limit);
+        return dist->cap ? dist->cap : sim_min(high_simple(dist->kind, dist->a, dist->b), limit);
     }
 }
 

@@ -37,3 +37,8 @@ void sim_sort(void *array, size_t count, size_t element_bytes, sim_compare_fn co
         sink(bytes, 0, end - 1, element_bytes, compare);
     }
 }
+
+int sim_compare_words(const void *left, const void *right)
+{
+    return sim_compare(*(const uint64_t *)left, *(const uint64_t *)right);
+}

@@ -19,10 +19,10 @@ static int compare_attempts(const void *left, const void *right)
     const struct sim_attempt *a = left;
     const struct sim_attempt *b = right;
     const int by_object = sim_convergence_order(a->list, a->key, b->list, b->key);
-    const int by_value = sim_convergence_compare(a->value, b->value);
+    const int by_value = sim_compare(a->value, b->value);
     return by_object  ? by_object
            : by_value ? by_value
-                      : sim_convergence_compare(a->row->invoke_event, b->row->invoke_event);
+                      : sim_compare(a->row->invoke_event, b->row->invoke_event);
 }
 
 bool sim_convergence_attempts(struct sim_convergence *g)
@@ -137,11 +137,6 @@ static size_t run_of(const struct sim_attempt *attempts, size_t at, size_t count
     return end - at;
 }
 
-static int compare_words(const void *left, const void *right)
-{
-    return sim_convergence_compare(*(const uint64_t *)left, *(const uint64_t *)right);
-}
-
 /* The same for a list. Elements and attempts are walked in the order of their values. */
 static void judge_list(struct sim_convergence *g, uint32_t node, const struct sim_attempt *attempts,
                        size_t count, const struct sim_item *item)
@@ -153,7 +148,7 @@ static void judge_list(struct sim_convergence *g, uint32_t node, const struct si
     }
     if (element_count > 0) {
         memcpy(elements, item->words, element_count * sizeof *elements);
-        sim_sort(elements, element_count, sizeof *elements, compare_words);
+        sim_sort(elements, element_count, sizeof *elements, sim_compare_words);
     }
     size_t at = 0;
     for (size_t i = 0; i < count;) {

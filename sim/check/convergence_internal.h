@@ -31,14 +31,9 @@ struct sim_convergence { /* At the end of the run, or when it might be. */
 
 /* ---- Objects: all registers, then all lists, by their keys ----------------------------------- */
 
-static inline int sim_convergence_compare(uint64_t a, uint64_t b)
-{
-    return a < b ? -1 : a > b;
-}
-
 static inline int sim_convergence_order(bool list_a, uint64_t key_a, bool list_b, uint64_t key_b)
 {
-    return list_a != list_b ? (list_a ? 1 : -1) : sim_convergence_compare(key_a, key_b);
+    return list_a != list_b ? (list_a ? 1 : -1) : sim_compare(key_a, key_b);
 }
 
 /* ---- convergence.c --------------------------------------------------------------------------- */

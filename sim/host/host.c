@@ -184,8 +184,7 @@ static void cpu_start(struct sim_world *world, struct sim_env *env)
     }
     const struct sim_waiting *first = waiting_at(env, 0);
     const uint64_t cost = cost_ns(env, first->kind, first->size_bytes);
-    const uint64_t start =
-        env->cpu_busy_until_ns > world->now_ns ? env->cpu_busy_until_ns : world->now_ns;
+    const uint64_t start = sim_max(env->cpu_busy_until_ns, world->now_ns);
     env->cpu_busy_until_ns = sim_add_sat(start, cost);
     world->metrics.cpu_busy_ns += cost;
     cpu_schedule(world, env);
@@ -206,9 +205,7 @@ void sim_host_cpu_free(struct sim_world *world, const struct sim_pending *event)
     env->run_first++;
     env->run_count--;
     const uint64_t waited = world->now_ns - item.since_ns;
-    if (waited > world->metrics.cpu_delay_max_ns) {
-        world->metrics.cpu_delay_max_ns = waited;
-    }
+    world->metrics.cpu_delay_max_ns = sim_max(world->metrics.cpu_delay_max_ns, waited);
     run_event(world, env, item.kind, item.data, item.size_bytes);
     cpu_start(world, env);
 }
@@ -423,8 +420,7 @@ void sim_host_pause(struct sim_world *world, uint32_t node, uint64_t for_ns)
     env->paused = true;
     env->pause_generation++;
     /* While paused, this holds the remaining time of the current work. */
-    env->cpu_busy_until_ns -=
-        env->cpu_busy_until_ns > world->now_ns ? world->now_ns : env->cpu_busy_until_ns;
+    env->cpu_busy_until_ns -= sim_min(env->cpu_busy_until_ns, world->now_ns);
     sim_world_record(world, SIM_REC_PAUSE, node, SIM_NOBODY, 0, 0, 0, 0);
     if (for_ns) {
         sim_world_push(world, sim_add_sat(world->now_ns, for_ns), SIM_PEND_RESUME, node,
@@ -549,9 +545,7 @@ uint64_t sim_host_clock_error_ns(const struct sim_env *env)
 void sim_host_clock_look(struct sim_world *world, const struct sim_env *env)
 {
     const uint64_t off_ns = sim_host_clock_error_ns(env);
-    if (off_ns > world->metrics.clock_error_max_ns) {
-        world->metrics.clock_error_max_ns = off_ns;
-    }
+    world->metrics.clock_error_max_ns = sim_max(world->metrics.clock_error_max_ns, off_ns);
 }
 
 void sim_host_clock_changed(struct sim_world *world, struct sim_env *env)
@@ -561,10 +555,7 @@ void sim_host_clock_changed(struct sim_world *world, struct sim_env *env)
         if (t->deadline_ns == SIM_NEVER) {
             continue;
         }
-        t->deadline_ns = sim_clock_true_ns(&env->clock, t->monotonic_ns);
-        if (t->deadline_ns < world->now_ns) {
-            t->deadline_ns = world->now_ns;
-        }
+        t->deadline_ns = sim_max(sim_clock_true_ns(&env->clock, t->monotonic_ns), world->now_ns);
         if (t->deadline_ns < t->queued_ns) {
             t->queued_ns = t->deadline_ns;
             sim_world_push(world, t->deadline_ns, SIM_PEND_TIMER, env->id, i, env->incarnation);

@@ -72,11 +72,8 @@ void sim_leadership_metrics(const struct sim_world *world, struct sim_metrics *m
             note_gap(&l, world->now_ns - l.since_ns);
         }
         const uint64_t first_ns = l.begun ? l.first_ns : world->now_ns;
-        metrics->first_leader_ns =
-            first_ns > metrics->first_leader_ns ? first_ns : metrics->first_leader_ns;
-        metrics->leaderless_total_ns =
-            l.total_ns > metrics->leaderless_total_ns ? l.total_ns : metrics->leaderless_total_ns;
-        metrics->leaderless_max_ns =
-            l.longest_ns > metrics->leaderless_max_ns ? l.longest_ns : metrics->leaderless_max_ns;
+        metrics->first_leader_ns = sim_max(first_ns, metrics->first_leader_ns);
+        metrics->leaderless_total_ns = sim_max(l.total_ns, metrics->leaderless_total_ns);
+        metrics->leaderless_max_ns = sim_max(l.longest_ns, metrics->leaderless_max_ns);
     }
 }

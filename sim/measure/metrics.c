@@ -21,17 +21,14 @@ void sim_metrics_look(struct sim_metrics *metrics, const struct sim_env *env)
 static void look_at_disk(struct sim_metrics *metrics, const struct sim_env *env)
 {
     struct sim_view view;
-    const uint64_t bytes = sim_disk_used_bytes(env->disk);
-    metrics->disk_max_bytes = bytes > metrics->disk_max_bytes ? bytes : metrics->disk_max_bytes;
-    const uint64_t peak = sim_disk_peak_bytes(env->disk);
-    metrics->disk_peak_bytes = peak > metrics->disk_peak_bytes ? peak : metrics->disk_peak_bytes;
+    metrics->disk_max_bytes = sim_max(metrics->disk_max_bytes, sim_disk_used_bytes(env->disk));
+    metrics->disk_peak_bytes = sim_max(metrics->disk_peak_bytes, sim_disk_peak_bytes(env->disk));
     if (!env->kind->consensus || !env->up || env->world->failed) {
         return;
     }
     env->kind->consensus->view(env->state, &view);
     const uint64_t entries = view.last_index + 1 - view.first_index;
-    metrics->log_entries_max =
-        entries > metrics->log_entries_max ? entries : metrics->log_entries_max;
+    metrics->log_entries_max = sim_max(entries, metrics->log_entries_max);
 }
 
 static uint64_t per_operation(const struct sim_metrics *metrics, uint64_t total)
@@ -102,9 +99,7 @@ void sim_world_metrics(const struct sim_world *world, struct sim_metrics *metric
     }
     for (uint32_t id = 0; id < world->node_count; id++) {
         const uint64_t off_ns = sim_host_clock_error_ns(&world->nodes[id]);
-        if (off_ns > metrics->clock_error_max_ns) {
-            metrics->clock_error_max_ns = off_ns;
-        }
+        metrics->clock_error_max_ns = sim_max(metrics->clock_error_max_ns, off_ns);
     }
     for (uint32_t i = 0; i < world->plan->workload_count; i++) {
         for (size_t k = 0; sim_inspect_backlog_ns(world, i, k) != SIM_NEVER; k++) {

@@ -68,9 +68,7 @@ static bool take_turn(struct sim_world *world, uint64_t *busy_until_ns, uint64_t
             return false;
         }
     }
-    if (wait > world->metrics.queue_delay_max_ns) {
-        world->metrics.queue_delay_max_ns = wait;
-    }
+    world->metrics.queue_delay_max_ns = sim_max(world->metrics.queue_delay_max_ns, wait);
     *busy_until_ns = sim_add_sat(start, sim_muldiv64(size_bytes, SIM_S, bytes_per_second));
     *when = *busy_until_ns;
     return true;
@@ -224,8 +222,7 @@ static bool is_congested(const struct sim_world *world, const struct sim_link *l
 {
     const uint64_t rate = link->set->knobs.bytes_per_second;
     const uint64_t own_ns = rate ? sim_muldiv64(size_bytes, SIM_S, rate) : 0;
-    const uint64_t start_ns =
-        link->busy_until_ns > world->now_ns ? link->busy_until_ns : world->now_ns;
+    const uint64_t start_ns = sim_max(link->busy_until_ns, world->now_ns);
     return sim_add_sat(start_ns, own_ns) > world->now_ns + SIM_STREAM_RTO_MIN_NS;
 }
 

@@ -22,8 +22,7 @@ void sim_sender_add_round_trip(struct sim_stream *s, uint64_t rtt_ns)
 void sim_sender_estimate_round_trip(struct sim_world *world, struct sim_stream *s)
 {
     enum { SAMPLES = 4 };
-    const uint64_t changed_ns =
-        s->link->changed_ns > s->back->changed_ns ? s->link->changed_ns : s->back->changed_ns;
+    const uint64_t changed_ns = sim_max(s->link->changed_ns, s->back->changed_ns);
     if (s->estimated_ns > changed_ns) {
         return;
     }
@@ -55,8 +54,7 @@ bool sim_sender_is_eager(const struct sim_stream *s)
 
 uint64_t sim_sender_timeout_ns(const struct sim_stream *s)
 {
-    const uint64_t spread =
-        4 * s->deviation_ns > SIM_STREAM_RTO_MIN_NS ? 4 * s->deviation_ns : SIM_STREAM_RTO_MIN_NS;
+    const uint64_t spread = sim_max(4 * s->deviation_ns, SIM_STREAM_RTO_MIN_NS);
     uint64_t timeout = s->rtt_ns + spread;
     const uint64_t doubles_below =
         s->backoff > 0 && sim_sender_is_eager(s) ? SIM_S / 2 : RTO_MAX_NS;

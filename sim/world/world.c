@@ -216,8 +216,7 @@ void sim_world_dispatch(struct sim_world *world, struct sim_env *env, const stru
             sim_muldiv64(env->extra_cpu_ns, SIM_PPM, env->cpu.speed_ppm ? env->cpu.speed_ppm : 1);
         env->extra_cpu_ns = 0;
         /* At the end of a pause this runs in parallel with the interrupted work. */
-        const uint64_t start =
-            env->cpu_busy_until_ns > world->now_ns ? env->cpu_busy_until_ns : world->now_ns;
+        const uint64_t start = sim_max(env->cpu_busy_until_ns, world->now_ns);
         env->cpu_busy_until_ns = sim_add_sat(start, cost);
         world->metrics.cpu_busy_ns += cost;
     }

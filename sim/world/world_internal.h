@@ -12,6 +12,7 @@
 #define SIM_WORLD_INTERNAL_H
 
 #include "sim/base/queue.h"
+#include "sim/base/sort.h"
 #include "sim/plan/checks.h"
 #include "sim/token.h"
 #include "sim/world/world.h"

@@ -57,7 +57,7 @@ static enum payments_message refund(struct payments_account *account,
 {
     account->refunded += request->amount;
     if (request->undo != PAYMENTS_UNDO_BLIND) {
-        account->refunded = store_min(account->refunded, account->charged);
+        account->refunded = sim_min(account->refunded, account->charged);
     }
     account->fenced |= request->undo == PAYMENTS_UNDO_FENCED;
     return PAYMENTS_REFUNDED;

@@ -42,9 +42,7 @@ void raft_acknowledge(struct raft *r, struct sim_env *env)
 
 void raft_verify_to(struct raft *r, uint64_t index)
 {
-    if (index > r->verified) {
-        r->verified = index;
-    }
+    r->verified = sim_max(r->verified, index);
     r->due |= index <= ackable(r) ? RAFT_DUE_ANSWER : RAFT_DUE_ACK;
 }
 
@@ -143,9 +141,7 @@ void raft_on_append(struct raft *r, struct sim_env *env, uint32_t from,
         }
         checked = r->log.last;
     }
-    if (checked > r->verified) {
-        r->verified = checked;
-    }
+    r->verified = sim_max(r->verified, checked);
     /* Only up to the entries that this leader has checked: later ones may conflict (3.5). */
     const uint64_t bound = raft_has_bug(r, RAFT_R26) ? r->log.last : checked;
     raft_commit_to(r, env, append->c < bound ? append->c : bound);

@@ -15,6 +15,7 @@
 #include "nodes/kv/kv.h"
 #include "nodes/raft/state/bugs.h"
 #include "nodes/raft/state/settings.h"
+#include "sim/base/sort.h"
 
 enum raft_timer {
     RAFT_TIMER_ELECTION,

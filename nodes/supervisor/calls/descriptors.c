@@ -224,7 +224,7 @@ static long describe_interfaces(struct thread *t, uint32_t request, uint64_t add
     if (!get(t, address, &list, sizeof list)) {
         return -EFAULT;
     }
-    list.ifc_len = (int)smaller(list.ifc_buf ? (uint32_t)list.ifc_len : sizeof both, sizeof both);
+    list.ifc_len = (int)sim_min(list.ifc_buf ? (uint32_t)list.ifc_len : sizeof both, sizeof both);
     (void)put(t, (uint64_t)list.ifc_buf, both, (size_t)list.ifc_len);
     return put(t, address, &list, sizeof list);
 }

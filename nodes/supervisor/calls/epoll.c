@@ -161,7 +161,7 @@ static long set_timeout(struct thread *t)
     if (precise ? t->arguments[3] != 0 : int_argument(t, 3) >= 0) {
         /* 0.1 %, and at most 100 ms (select_estimate_accuracy() in fs/select.c). A program that
          * asks whether more than its timeout has passed would otherwise wait twice. */
-        const uint64_t slack_ns = t->machine->linux_timers ? smaller(ns / 1000, 100 * SIM_MS) : 0;
+        const uint64_t slack_ns = t->machine->linux_timers ? sim_min(ns / 1000, 100 * SIM_MS) : 0;
         time_set_deadline(t, now_ns(t->machine) + ns + slack_ns);
     }
     return signal_replace_mask(t, t->call == SYS_epoll_wait ? 0 : t->arguments[4]);
@@ -175,7 +175,7 @@ static long on_epoll_wait(struct thread *t)
     }
     struct epoll_event events[EVENTS_MAX];
     const size_t count =
-        collect((struct epoll *)file, events, smaller((uint32_t)t->arguments[2], EVENTS_MAX));
+        collect((struct epoll *)file, events, sim_min((uint32_t)t->arguments[2], EVENTS_MAX));
     if (count > 0) {
         return put(t, t->arguments[1], events, count * sizeof *events) ? -EFAULT : (long)count;
     }

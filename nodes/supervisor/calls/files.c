@@ -49,7 +49,7 @@ static long on_sync(struct thread *t)
 
 static long read_device(struct thread *t, const struct inode *inode, struct transfer *transfer)
 {
-    const size_t size_bytes = smaller(transfer->size_bytes, TRANSFER_BYTES);
+    const size_t size_bytes = sim_min(transfer->size_bytes, TRANSFER_BYTES);
     if (inode->device == DEVICE_NULL) {
         return 0;
     }
@@ -71,7 +71,7 @@ static long read_inode(struct thread *t, struct file *file, struct transfer *tra
     const int real = disk_file(m->disk, file->inode, false);
     m->disk->failed |= file->inode->corrupted;
     while (t->done_bytes < transfer->size_bytes) {
-        const size_t wanted = smaller(transfer->size_bytes - t->done_bytes, TRANSFER_BYTES);
+        const size_t wanted = sim_min(transfer->size_bytes - t->done_bytes, TRANSFER_BYTES);
         const ssize_t got = pread(real, m->buffer, wanted, (off_t)(offset + t->done_bytes));
         if (got < 0 || transfer_give(t, transfer, m->buffer, (size_t)got) != got) {
             return got < 0 ? -EIO : -EFAULT;
@@ -114,7 +114,7 @@ static long write_inode(struct thread *t, struct file *file, struct transfer *tr
 
 static size_t inode_readable_bytes(const struct file *file)
 {
-    return disk_size(file->inode) - smaller(file->offset, disk_size(file->inode));
+    return disk_size(file->inode) - sim_min(file->offset, disk_size(file->inode));
 }
 
 struct inode_file {
@@ -198,7 +198,7 @@ static bool add_dirent(struct thread *t, struct file *file, const char *name,
                        const struct inode *inode)
 {
     const size_t size_bytes = (offsetof(struct dirent64, d_name) + strlen(name) + 8) & ~(size_t)7;
-    if (t->done_bytes + size_bytes > smaller((uint32_t)t->arguments[2], TRANSFER_BYTES / 2)) {
+    if (t->done_bytes + size_bytes > sim_min((uint32_t)t->arguments[2], TRANSFER_BYTES / 2)) {
         return false;
     }
     struct dirent64 *entry = memset(t->machine->buffer + t->done_bytes, 0, size_bytes);
@@ -295,7 +295,7 @@ static long on_statfs(struct thread *t)
     status.f_type = EXT4_SUPER_MAGIC;
     status.f_bsize = status.f_frsize = 4096;
     status.f_blocks = capacity / 4096;
-    status.f_bfree = status.f_bavail = (capacity - smaller(used, capacity)) / 4096;
+    status.f_bfree = status.f_bavail = (capacity - sim_min(used, capacity)) / 4096;
     status.f_files = status.f_ffree = 1 << 20;
     status.f_namelen = NAME_MAX;
     return put(t, t->arguments[1], &status, sizeof status);

@@ -11,7 +11,7 @@ static size_t rest_of(const struct thread *t, const struct transfer *transfer,
 {
     size_t skip = t->done_bytes;
     for (size_t i = 0; i < transfer->part_count; i++) {
-        const size_t skipped = smaller(skip, transfer->parts[i].iov_len);
+        const size_t skipped = sim_min(skip, transfer->parts[i].iov_len);
         rest[i].iov_base = (void *)((uintptr_t)transfer->parts[i].iov_base + skipped);
         rest[i].iov_len = transfer->parts[i].iov_len - skipped;
         skip -= skipped;
@@ -22,7 +22,7 @@ static size_t rest_of(const struct thread *t, const struct transfer *transfer,
 long transfer_take(struct thread *t, const struct transfer *transfer, size_t size_bytes)
 {
     struct iovec rest[PARTS_MAX];
-    const struct iovec here = {t->machine->buffer, smaller(size_bytes, TRANSFER_BYTES)};
+    const struct iovec here = {t->machine->buffer, sim_min(size_bytes, TRANSFER_BYTES)};
     const ssize_t count =
         process_vm_readv(t->guest.id, &here, 1, rest, rest_of(t, transfer, rest), 0);
     return count < 0 ? -EFAULT : count;
@@ -49,7 +49,7 @@ static long carry_out(struct thread *t, bool writes, struct transfer *transfer)
         return file->inode ? -EINVAL : -ESPIPE;
     }
     for (size_t i = 0; i < transfer->part_count; i++) {
-        transfer->size_bytes += smaller(transfer->parts[i].iov_len, INT_MAX);
+        transfer->size_bytes += sim_min(transfer->parts[i].iov_len, INT_MAX);
     }
     if (writes) {
         return file->type->write ? file->type->write(t, file, transfer) : -EINVAL;
@@ -175,7 +175,7 @@ static long on_sendfile(struct thread *t)
         return -EFAULT;
     }
     const struct iovec here = {m->shared.page->scratch,
-                               smaller(t->arguments[3], sizeof m->shared.page->scratch)};
+                               sim_min(t->arguments[3], sizeof m->shared.page->scratch)};
     const ssize_t count = preadv(disk_file(m->disk, from->inode, false), &here, 1, (off_t)offset);
     if (count <= 0) {
         return count < 0 ? -EINVAL : 0;

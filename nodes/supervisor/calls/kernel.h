@@ -17,6 +17,7 @@
 #include "nodes/supervisor/calls/notice.h"
 #include "nodes/supervisor/disk/disk.h"
 #include "nodes/supervisor/guest/guest.h"
+#include "sim/base/sort.h"
 
 #define CALL_WAITS (-5000L)
 #define CALL_UNKNOWN (-5001L) /* Not simulated: it fails with ENOSYS, and a notice names it. */
@@ -28,11 +29,6 @@
 #define DESCRIPTORS_MAX 16384
 #define TRANSFER_BYTES (1 << 20) /* Moved at once between a guest and the supervisor. */
 #define SIGNALS 64
-
-static inline uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* A queue of bytes. */
 struct bytes {

@@ -91,7 +91,7 @@ long lock_control(struct thread *t, struct file *file, int command)
     const struct lock wanted = {.owner = of_file ? (void *)file : (void *)t->process,
                                 .process_id = of_file ? -1 : t->process->id,
                                 .exclusive = request.l_type == F_WRLCK,
-                                .begin = smaller(start, other),
+                                .begin = sim_min(start, other),
                                 .end = start < other ? other : start};
     if (command != F_GETLK && command != F_OFD_GETLK) {
         return change(t, file->inode, wanted, request.l_type != F_UNLCK,

@@ -109,7 +109,7 @@ static long on_msync(struct thread *t)
 /* Every page is said to be in memory. */
 static long on_mincore(struct thread *t)
 {
-    const size_t pages = smaller((t->arguments[1] + PAGE_SIZE - 1) / PAGE_SIZE, TRANSFER_BYTES);
+    const size_t pages = sim_min((t->arguments[1] + PAGE_SIZE - 1) / PAGE_SIZE, TRANSFER_BYTES);
     if (t->arguments[0] % PAGE_SIZE != 0) {
         return -EINVAL;
     }

@@ -207,7 +207,7 @@ static void receive(struct machine *m, const struct packet *packet)
         socket->state = SOCKET_CONNECTED;
         file_announce(m, &socket->file, false, true);
     } else if (message == NETWORK_WINDOW) {
-        socket->read_by_peer = smaller(packet->offset, socket->sent);
+        socket->read_by_peer = sim_min(packet->offset, socket->sent);
         file_announce(m, &socket->file, false, true);
     } else if (message == NETWORK_UNREACHABLE) {
         socket->error = ECONNREFUSED;

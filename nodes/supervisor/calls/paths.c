@@ -144,7 +144,7 @@ static long on_readlink(struct thread *t)
     if (error || !place.inode->target) {
         return error ? error : -EINVAL;
     }
-    const size_t size_bytes = smaller(strlen(place.inode->target), (uint32_t)at.rest[1]);
+    const size_t size_bytes = sim_min(strlen(place.inode->target), (uint32_t)at.rest[1]);
     return put(t, at.rest[0], place.inode->target, size_bytes) ? -EFAULT : (long)size_bytes;
 }
 

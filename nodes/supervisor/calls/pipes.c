@@ -13,7 +13,7 @@ struct pipe_end {
 
 static size_t room(const struct pipe_end *writer)
 {
-    return PIPE_BYTES - smaller(bytes_size(&writer->other->unread), PIPE_BYTES);
+    return PIPE_BYTES - sim_min(bytes_size(&writer->other->unread), PIPE_BYTES);
 }
 
 static long read_pipe(struct thread *t, struct file *file, struct transfer *transfer)
@@ -49,7 +49,7 @@ static long write_pipe(struct thread *t, struct file *file, struct transfer *tra
         return t->done_bytes ? (long)t->done_bytes : -EPIPE;
     }
     /* A write of up to PIPE_BUF bytes is never split. */
-    if (room(end) >= smaller(transfer->size_bytes - t->done_bytes, PIPE_BUF)) {
+    if (room(end) >= sim_min(transfer->size_bytes - t->done_bytes, PIPE_BUF)) {
         const long count = transfer_take(t, transfer, room(end));
         if (count < 0) {
             return count;

@@ -92,7 +92,7 @@ static long begin_select(struct thread *t, size_t count)
 
 static long on_select(struct thread *t)
 {
-    const size_t count = smaller((uint32_t)t->arguments[0], DESCRIPTORS_MAX);
+    const size_t count = sim_min((uint32_t)t->arguments[0], DESCRIPTORS_MAX);
     const long error = t->again ? 0 : begin_select(t, count);
     if (error) {
         return error;

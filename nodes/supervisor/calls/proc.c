@@ -41,7 +41,7 @@ static void place_hosts(struct machine *m)
         network_address_text(node, address);
         const int length =
             snprintf(line, sizeof line, "%s %s\n", address, sim_node_name(m->env, node));
-        bytes_append(&hosts, line, smaller((size_t)length, sizeof line - 1));
+        bytes_append(&hosts, line, sim_min((size_t)length, sizeof line - 1));
     }
     place_text(m, "/etc/hosts", "127.0.0.1 localhost\n%s", hosts.data ? (char *)hosts.data : "");
     free(hosts.data);

@@ -31,7 +31,7 @@ long on_setsockopt(struct thread *t)
     long error;
     struct socket *socket = first_socket(t, &error);
     struct socket_option given = {int_argument(t, 1), int_argument(t, 2),
-                                  (uint32_t)smaller((uint32_t)t->arguments[4], sizeof given.value)};
+                                  (uint32_t)sim_min((uint32_t)t->arguments[4], sizeof given.value)};
     if (!socket || !get(t, t->arguments[3], given.value, given.size_bytes)) {
         return socket ? -EFAULT : error;
     }
@@ -99,7 +99,7 @@ long on_getsockopt(struct thread *t)
     if (option.size_bytes == 0) {
         option = standard(t, socket, int_argument(t, 1) == SOL_SOCKET ? int_argument(t, 2) : 0);
     }
-    size_bytes = (uint32_t)smaller(size_bytes, option.size_bytes);
+    size_bytes = (uint32_t)sim_min(size_bytes, option.size_bytes);
     (void)put(t, t->arguments[4], &size_bytes, sizeof size_bytes);
     return put(t, t->arguments[3], option.value, size_bytes);
 }

@@ -59,7 +59,7 @@ static long get_endpoint(struct thread *t, const struct socket *socket, uint64_t
 {
     struct sockaddr_un name = {0};
     if (size_bytes > sizeof(struct sockaddr_storage) ||
-        !get(t, address, &name, smaller(size_bytes, sizeof name))) {
+        !get(t, address, &name, sim_min(size_bytes, sizeof name))) {
         return -EINVAL;
     }
     if (name.sun_family != (socket->is_unix ? AF_UNIX : AF_INET)) {
@@ -104,7 +104,7 @@ static long put_endpoint(struct thread *t, const struct socket *socket,
     const uint32_t room = *size_bytes;
     *size_bytes = !socket->is_unix ? sizeof in : name_bytes ? name_bytes : sizeof(sa_family_t);
     return put(t, address, socket->is_unix ? (const void *)&socket->name : &in,
-               smaller(room, *size_bytes));
+               sim_min(room, *size_bytes));
 }
 
 /* For calls whose second and third arguments are an address and its size. */
@@ -194,7 +194,7 @@ static long write_datagram(struct thread *t, struct socket *socket, struct trans
 
 static size_t room(const struct socket *socket)
 {
-    return SOCKET_WINDOW_BYTES - smaller(socket->sent - socket->read_by_peer, SOCKET_WINDOW_BYTES);
+    return SOCKET_WINDOW_BYTES - sim_min(socket->sent - socket->read_by_peer, SOCKET_WINDOW_BYTES);
 }
 
 static long write_socket(struct thread *t, struct file *file, struct transfer *transfer)
@@ -213,7 +213,7 @@ static long write_socket(struct thread *t, struct file *file, struct transfer *t
     while (socket->state == SOCKET_CONNECTED && room(socket) > 0 &&
            t->done_bytes < transfer->size_bytes) {
         const long count =
-            transfer_take(t, transfer, smaller(room(socket), SOCKET_DATAGRAM_BYTES_MAX));
+            transfer_take(t, transfer, sim_min(room(socket), SOCKET_DATAGRAM_BYTES_MAX));
         if (count < 0) {
             return count;
         }
@@ -357,7 +357,7 @@ static long on_socket(struct thread *t)
 static long bind_unix(struct thread *t, struct socket *socket)
 {
     struct sockaddr_un name = {0};
-    const uint32_t name_bytes = (uint32_t)smaller((uint32_t)t->arguments[2], sizeof name);
+    const uint32_t name_bytes = (uint32_t)sim_min((uint32_t)t->arguments[2], sizeof name);
     struct place place = {0};
     uint32_t port;
     long error = get(t, t->arguments[1], &name, name_bytes)

@@ -11,7 +11,7 @@ void random_fill(struct machine *m, uint8_t *data, size_t size_bytes)
 {
     for (size_t i = 0; i < size_bytes; i += 4) {
         const uint32_t word = sim_random_u32(m->env);
-        memcpy(data + i, &word, smaller(4, size_bytes - i));
+        memcpy(data + i, &word, sim_min(4, size_bytes - i));
     }
     if (!guest_cures(CURE_RANDOM) && getrandom(data, size_bytes, 0) < 0) {
         memset(data, 0, size_bytes);
@@ -20,7 +20,7 @@ void random_fill(struct machine *m, uint8_t *data, size_t size_bytes)
 
 static long on_getrandom(struct thread *t)
 {
-    const size_t size_bytes = smaller(t->arguments[1], TRANSFER_BYTES);
+    const size_t size_bytes = sim_min(t->arguments[1], TRANSFER_BYTES);
     random_fill(t->machine, t->machine->buffer, size_bytes);
     return put(t, t->arguments[0], t->machine->buffer, size_bytes) ? -EFAULT : (long)size_bytes;
 }

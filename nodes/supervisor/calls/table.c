@@ -113,7 +113,7 @@ void call_begin(struct thread *t)
     const struct user_regs_struct *r = &t->guest.registers;
     const uint64_t arguments[6] = {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9};
     memcpy(t->arguments, arguments, sizeof arguments);
-    t->call = (long)smaller(r->orig_rax, GUEST_CALLS - 1);
+    t->call = (long)sim_min(r->orig_rax, GUEST_CALLS - 1);
     t->again = false;
     t->done_bytes = 0;
     t->restarts = false;

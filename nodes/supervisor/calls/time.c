@@ -17,7 +17,7 @@ bool time_get(const struct thread *t, uint64_t address, uint64_t *ns)
         time.tv_nsec >= (long)SIM_S) {
         return false;
     }
-    *ns = smaller((uint64_t)time.tv_sec, TIME_NS_MAX / SIM_S) * SIM_S + (uint64_t)time.tv_nsec;
+    *ns = sim_min((uint64_t)time.tv_sec, TIME_NS_MAX / SIM_S) * SIM_S + (uint64_t)time.tv_nsec;
     return true;
 }
 
@@ -49,7 +49,7 @@ void time_set_deadline(struct thread *t, uint64_t deadline_ns)
 /* A thread that only reads the clock or yields waits for something: each round costs it more. */
 static uint64_t spin_ns(struct thread *t)
 {
-    return SIM_US << smaller(t->spins++, 10);
+    return SIM_US << sim_min(t->spins++, 10);
 }
 
 static uint64_t wall_ns(const struct machine *m)

@@ -58,7 +58,7 @@ uint64_t alarms_ring(struct machine *m)
             ring(m, alarm);
             alarm = m->alarms; /* The signal may have ended a process, with its alarms. */
         } else {
-            next_ns = smaller(next_ns, alarm->deadline_ns);
+            next_ns = sim_min(next_ns, alarm->deadline_ns);
             alarm = alarm->next;
         }
     }

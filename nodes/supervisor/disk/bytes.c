@@ -1,6 +1,7 @@
 /* The bytes of regular files. Programs read and map a file in memory, which plays the page cache.
  * Each write is also kept as a change, which a sync applies to the durable image. */
 #include "nodes/supervisor/disk/disk.h"
+#include "sim/base/sort.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -192,9 +193,7 @@ long disk_write(struct disk *disk, struct inode *inode, uint64_t offset, const v
     if (pwrite(inode->file, data, size_bytes, (off_t)offset) != (ssize_t)size_bytes) {
         return -ENOSPC;
     }
-    if (offset + size_bytes > inode->size_bytes) {
-        inode->size_bytes = offset + size_bytes;
-    }
+    inode->size_bytes = sim_max(inode->size_bytes, offset + size_bytes);
     inode->mtime_ns = disk->wall_ns;
     if (!inode->is_open) {
         (void)add_change(disk, inode, offset, data, size_bytes);
@@ -310,8 +309,7 @@ uint32_t bytes_cut_power(struct disk *disk, struct inode *inode)
 void bytes_corrupt(struct disk *disk, struct inode *inode)
 {
     const uint64_t paged_bytes = inode->durable.page_count * PAGE;
-    const uint64_t end =
-        paged_bytes < inode->durable.size_bytes ? paged_bytes : inode->durable.size_bytes;
+    const uint64_t end = sim_min(paged_bytes, inode->durable.size_bytes);
     const uint64_t bit = sim_random_between(disk->env, 0, 8 * end - 1);
     uint8_t byte = 0;
     if (pread(inode->file, &byte, 1, (off_t)(bit / 8)) == 1) {

@@ -91,9 +91,7 @@ static void note_acked(struct sim_checks *checks, struct sim_ghost_group *group,
         return;
     }
     known->acked = 1;
-    if (index > group->acked_high) {
-        group->acked_high = index;
-    }
+    group->acked_high = sim_max(group->acked_high, index);
     check_acked(checks, group, index, node);
 }
 

@@ -138,9 +138,7 @@ static void note_commit(struct sim_checks *checks, uint32_t node, const struct s
     if (place != 0 && group->leaders[place - 1].commit_high < view->commit_index) {
         group->leaders[place - 1].commit_high = view->commit_index;
     }
-    if (view->commit_index > group->commit_high) {
-        group->commit_high = view->commit_index;
-    }
+    group->commit_high = sim_max(group->commit_high, view->commit_index);
     if (view->term < group->voters_term) {
         return; /* An old leader, whose last acknowledgements arrived late. */
     }
@@ -175,8 +173,7 @@ static void check_monotonic(struct sim_checks *checks, uint32_t node, const stru
 {
     const struct sim_view *seen = &checks->nodes[node].seen;
     const char *name = checks->world->nodes[node].plan->name;
-    const uint64_t covered =
-        view->commit_index > view->snapshot_index ? view->commit_index : view->snapshot_index;
+    const uint64_t covered = sim_max(view->commit_index, view->snapshot_index);
     sim_check_exercise(checks, SIM_CHECK_COMMIT_MONOTONIC);
     if (view->commit_index < seen->commit_index) {
         sim_check_violate(checks, SIM_CHECK_COMMIT_MONOTONIC, node,

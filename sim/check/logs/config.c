@@ -119,9 +119,7 @@ static void check_voters(struct sim_checks *checks, uint32_t node, const struct 
             struct sim_ghost_config *config = &group->configs[group->config_count - 1];
             *config = (struct sim_ghost_config){view->config_index, id, node, {{0}, {0}}, false};
             (void)sim_ghost_copy_voters(checks->world, config->voters, view);
-            if (view->config_index > group->config_high) {
-                group->config_high = view->config_index;
-            }
+            group->config_high = sim_max(group->config_high, view->config_index);
         }
     } else if (!equal(&known->voters[0], &ghost->voters[0]) ||
                !equal(&known->voters[1], &ghost->voters[1])) {

@@ -67,9 +67,7 @@ static void changed(struct sim_checks *checks, uint32_t node, uint32_t from, str
     sim_check_commit(checks, node, view);
     sim_check_snapshot(checks, node, view);
     sim_check_config(checks, node, view); /* Last: the others use the old voters. */
-    if (view->term > ghost->term_high) {
-        ghost->term_high = view->term;
-    }
+    ghost->term_high = sim_max(ghost->term_high, view->term);
     ghost->attention = ghost->gap; /* Keep looking while the cause of a gap is unknown. */
     ghost->fresh = false;
     ghost->seen = *view;

@@ -46,8 +46,7 @@ static void check_sole_leader(struct sim_checks *checks, uint32_t node, uint64_t
             group->leaders[group->leader_count - 1] =
                 (struct sim_ghost_leader){.term = term, .since_ns = world->now_ns, .node = node};
             (void)sim_ghost_put(world, &group->leader_places, term, 0, group->leader_count);
-            group->leader_term_high =
-                term > group->leader_term_high ? term : group->leader_term_high;
+            group->leader_term_high = sim_max(term, group->leader_term_high);
         }
         return;
     }
@@ -213,9 +212,7 @@ void sim_check_hard_state(struct sim_checks *checks, uint32_t node, struct sim_l
         }
     }
     ghost->durable_term = term;
-    if (term > ghost->term_high) {
-        ghost->term_high = term;
-    }
+    ghost->term_high = sim_max(ghost->term_high, term);
     if (sim_check_watched(checks, SIM_CHECK_ONE_VOTE_PER_TERM)) {
         check_vote(checks, node, term, label.b);
     }
