@@ -180,7 +180,6 @@ static void add_witness(const struct sim_history *history,
 static void take_over(const struct sim_history *history, const struct sim_rows *rows,
                       struct sim_consistency_result *from, struct sim_rows_result *to)
 {
-    to->steps += from->steps;
     const bool worse = from->verdict == SIM_VIOLATED ||
                        (from->verdict == SIM_UNKNOWN && to->verdict != SIM_VIOLATED);
     if (!worse || to->verdict == SIM_VIOLATED) {

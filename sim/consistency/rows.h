@@ -40,9 +40,8 @@ struct sim_rows {
 struct sim_rows_result {
     uint32_t verdict;   /* SIM_HOLDS, SIM_VIOLATED, SIM_UNKNOWN; SIM_VACUOUS: nothing was read. */
     uint64_t exercised; /* Operations that returned what they saw: reads, compare-and-sets. */
-    uint64_t steps;
-    uint64_t at_ns;    /* Of a violation: when the last operation of the witness returned. */
-    uint32_t *witness; /* Places of rows, ascending; heap, owned. */
+    uint64_t at_ns;     /* Of a violation: when the last operation of the witness returned. */
+    uint32_t *witness;  /* Places of rows, ascending; heap, owned. */
     uint32_t witness_count;
     /* Text: the contradiction and as much of the witness as fits, or why the verdict is unknown. */
     char detail[SIM_DETAIL_MAX];

@@ -138,7 +138,6 @@ static void take_result(const struct sim_rows *rows, struct sim_consistency_resu
                         struct sim_rows_result *result)
 {
     result->verdict = found->verdict;
-    result->steps = found->steps;
     (void)snprintf(result->detail, sizeof result->detail, "%s", found->detail);
     add_witness(rows, found, result->detail);
     for (uint32_t i = 0; i < found->witness_count; i++) {

@@ -109,13 +109,9 @@ static uint32_t resolve(struct sim_world *world, struct sim_link *link, uint32_t
 bool sim_net_is_stream(const struct sim_world *world, const struct sim_link_knobs *knobs,
                        uint32_t from, uint32_t to)
 {
-    switch ((enum sim_transport)(world->transport ? world->transport : knobs->transport)) {
-    case SIM_TRANSPORT_DATAGRAM:
-        return false;
-    case SIM_TRANSPORT_STREAM:
-        return true;
-    case SIM_TRANSPORT_KIND:
-        break;
+    const uint32_t transport = world->transport ? world->transport : knobs->transport;
+    if (transport != SIM_TRANSPORT_KIND) {
+        return transport == SIM_TRANSPORT_STREAM;
     }
     const struct sim_node_kind *kind = world->nodes[from].kind;
     if (!kind) {

@@ -90,7 +90,6 @@ struct sim_stream {
     struct sim_segment *segments; /* Sent and not acknowledged. */
     struct sim_segment *segments_last;
     uint64_t sent;     /* Bytes sent at least once. */
-    uint64_t acked;    /* Bytes of which the sender knows that they were received. */
     uint32_t state;    /* enum sim_stream_state */
     bool next_is_lost; /* Drawn already for the packet at `sent`. */
     /* Packets. */

@@ -111,9 +111,7 @@ bool sim_knob_is_standard(const struct sim_knob *knob, const void *knobs)
                (knob->type != SIM_KNOB_DRIFT_RANGE || sim_knob_is_standard(knob + 1, knobs));
     }
     const struct sim_dist standard = standard_dist(knob);
-    struct sim_dist dist;
-    memcpy(&dist, place(knob, knobs), sizeof dist);
-    return sim_dist_equal(&dist, &standard);
+    return sim_dist_equal(place(knob, knobs), &standard);
 }
 
 /* ---- All knobs of a table ------------------------------------------------------------------ */
@@ -192,9 +190,7 @@ bool sim_knobs_are_good(const struct sim_knob *table, const void *knobs)
         if (k->type == SIM_KNOB_OBJECT) {
             good = sim_knobs_are_good(sim_knob_inside(k), place(k, knobs));
         } else if (sim_knob_is_dist(k)) {
-            struct sim_dist dist;
-            memcpy(&dist, place(k, knobs), sizeof dist);
-            good = !sim_dist_problem(&dist);
+            good = !sim_dist_problem(place(k, knobs));
         } else if (k->type == SIM_KNOB_SPREAD) {
             good = sim_knob_allows(k - 1, sim_knob_get(k - 1, knobs) + sim_knob_get(k, knobs));
         } else if (is_limited(k)) {

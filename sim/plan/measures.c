@@ -1,5 +1,7 @@
 #include "sim/plan/measures.h"
 
+#include "sim/plan/checks.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -61,10 +63,8 @@ const char *sim_place_name(const struct sim_plan *plan, struct sim_place place)
 
 static bool has_clients(const struct sim_plan *plan, struct sim_place place)
 {
-    bool has = place.scope == SIM_OF_WORKLOAD;
-    for (uint32_t w = 0; place.scope == SIM_OF_GROUP && !has && w < plan->workload_count; w++) {
-        has = plan->workloads[w].target_group == place.index;
-    }
+    bool has = place.scope == SIM_OF_WORKLOAD ||
+               (place.scope == SIM_OF_GROUP && sim_group_has_clients(plan, place.index));
     for (uint32_t n = 0; !has && n < plan->node_count; n++) {
         const struct sim_plan_node *node = &plan->nodes[n];
         const bool loads = node->kind && node->kind->generates_load;

@@ -48,17 +48,14 @@ static enum sim_keep_alive keep_alive(const struct sim_env *env, uint32_t to, ui
     const struct sim_world *world = env->world;
     struct sim_link *link = env->links ? env->links[to] : NULL;
     const uint32_t kind = 1u << number % 32;
-    if (link && link->keep_alive_event != world->handled) {
-        link->keep_alive_event = world->handled;
-        link->keep_alive_kinds = 0;
+    if (!link) {
+        return world->answering;
     }
-    if (link && (link->keep_alive_kinds & kind)) {
-        return SIM_NO_KEEP_ALIVE; /* Only the first message of each kind to each peer is one. */
-    }
-    if (link) {
-        link->keep_alive_kinds |= kind;
-    }
-    return world->answering;
+    const uint32_t sent = link->keep_alive_event == world->handled ? link->keep_alive_kinds : 0;
+    link->keep_alive_event = world->handled;
+    link->keep_alive_kinds = sent | kind;
+    /* Only the first message of each kind to each peer is one. */
+    return sent & kind ? SIM_NO_KEEP_ALIVE : world->answering;
 }
 
 /* `number` is that of sim/plan/messages.h. */

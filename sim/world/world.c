@@ -389,8 +389,6 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
     }
 }
 
-/* For runs with too many events, such as those of a node that answers every message with two. The
- * rest of the run is unknown, so no check can hold. */
 bool sim_world_was_cut_short(const struct sim_world *world)
 {
     return world->cut_short;
@@ -406,6 +404,8 @@ bool sim_world_ended_early(const struct sim_world *world)
     return world->cut_short || world->failed || !world->ended;
 }
 
+/* For runs with too many events, such as those of a node that answers every message with two. The
+ * rest of the run is unknown, so no check can hold. */
 void sim_world_cut_short(struct sim_world *world)
 {
     if (world->ended) {
