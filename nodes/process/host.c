@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "nodes/process/preload/child.h"
 #include "sim/world/program.h"
 
 struct host {
@@ -186,12 +185,7 @@ const char *host_half_line(struct host *host)
     return host->machine ? machine_half_line(host->machine, 0) : process_half_line(host->child);
 }
 
-enum host_repeats host_repeats(const struct host *host)
+enum process_repeats host_repeats(const struct host *host)
 {
-    static const enum host_repeats of_child[] = {
-        [PROCESS_REPEATS_EXACTLY] = HOST_REPEATS_EXACTLY,
-        [PROCESS_REPEATS_THREADS] = HOST_REPEATS_THREADS,
-        [PROCESS_REPEATS_MESSAGES] = HOST_REPEATS_MESSAGES,
-    };
-    return host->machine ? HOST_REPEATS_EXACTLY : of_child[process_repeats(host->child)];
+    return host->machine ? PROCESS_REPEATS_EXACTLY : process_repeats(host->child);
 }

@@ -3,6 +3,7 @@
 #ifndef NODES_PROCESS_HOST_H
 #define NODES_PROCESS_HOST_H
 
+#include "nodes/process/preload/child.h"
 #include "nodes/supervisor/machine.h"
 
 struct host; /* On the heap, since no snapshot can hold a process. */
@@ -26,11 +27,6 @@ bool host_has_timeout(const struct host *host);
 const char *host_half_line(struct host *host);
 
 /* How far another run with the same seed will equal this one. */
-enum host_repeats {
-    HOST_REPEATS_EXACTLY,
-    HOST_REPEATS_THREADS,  /* All, if the program's threads run in the same order. */
-    HOST_REPEATS_MESSAGES, /* Only the order of messages: the program uses the real clock. */
-};
-enum host_repeats host_repeats(const struct host *host);
+enum process_repeats host_repeats(const struct host *host);
 
 #endif

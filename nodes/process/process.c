@@ -149,14 +149,14 @@ static bool feed(struct process_node *node, struct sim_env *env)
 static void publish_repeats(const struct process_node *node, struct sim_env *env)
 {
     sim_publish(env, REPEATS, host_repeats(node->host));
-    if (host_repeats(node->host) == HOST_REPEATS_MESSAGES) {
+    if (host_repeats(node->host) == PROCESS_REPEATS_MESSAGES) {
         sim_uses_real_clock(env);
     }
 }
 
 static void init_timed_out(struct process_node *node, struct sim_env *env)
 {
-    if (host_repeats(node->host) == HOST_REPEATS_MESSAGES) { /* It may wait for a real timer. */
+    if (host_repeats(node->host) == PROCESS_REPEATS_MESSAGES) { /* It may wait for a real timer. */
         publish_repeats(node, env);
         sim_note(env, "A program that uses the real clock did not answer the message \"init\".");
         return;
