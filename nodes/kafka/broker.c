@@ -97,8 +97,7 @@ void kafka_touch_watermark(struct kafka_broker *b, struct sim_env *env, uint32_t
 
 static void message_came(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    static void (*const take[KAFKA_MESSAGE_COUNT])(struct kafka_broker *, struct sim_env *,
-                                                   const struct sim_event *) = {
+    static kafka_broker_handler_fn *const take[KAFKA_MESSAGE_COUNT] = {
         [KAFKA_PRODUCE] = kafka_admit,
         [KAFKA_FETCH] = kafka_admit,
         [KAFKA_OFFSET_FOR_LEADER_EPOCH] = kafka_tell_epoch_ends,

@@ -210,6 +210,9 @@ struct kafka_broker {
     bool proposes;        /* There is an ISR to change. */
 };
 
+typedef void kafka_broker_handler_fn(struct kafka_broker *b, struct sim_env *env,
+                                     const struct sim_event *event);
+
 extern const struct sim_drawing kafka_drawing;
 extern const struct sim_logs kafka_logs;
 extern const struct sim_node_kind kafka_broker_kind;
@@ -239,13 +242,13 @@ void kafka_heartbeat(struct kafka_broker *b, struct sim_env *env);
 /* Read the incarnation from the answer to a registration or heartbeat. In Kafka an answer to an
  * earlier incarnation is lost with its connection; here it may arrive, and must be ignored. */
 bool kafka_is_own_answer(const struct kafka_broker *b, struct node_in *in);
-void kafka_registered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
-void kafka_beaten(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_registered;
+kafka_broker_handler_fn kafka_beaten;
 /* The first call begins the recovery of the logs. */
 bool kafka_has_recovered(struct kafka_broker *b, struct sim_env *env);
 /* KAFKA_TIMER_SHUTDOWN has fired. */
 void kafka_give_up(struct kafka_broker *b, struct sim_env *env);
-void kafka_command(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_command;
 uint32_t kafka_rack(const struct sim_env *env); /* As in struct kafka_broker_info. */
 uint32_t kafka_quorum_leader(const struct kafka_broker *b, const struct sim_env *env);
 
@@ -254,7 +257,7 @@ void kafka_observe(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_late(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_resumed(struct kafka_broker *b, struct sim_env *env);
 void kafka_observe_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
-void kafka_observed(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_observed;
 void kafka_apply_fetched(struct kafka_broker *b, struct sim_env *env);
 /* Take the role that the image assigns in a partition. */
 void kafka_take_role(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
@@ -264,8 +267,7 @@ void kafka_take_roles(struct kafka_broker *b, struct sim_env *env); /* In all pa
 /* Delete the log of a partition that was moved away from this broker. */
 void kafka_delete_replica(struct kafka_broker *b, struct sim_env *env, uint32_t partition);
 
-void kafka_write_markers(struct kafka_broker *b, struct sim_env *env,
-                         const struct sim_event *event);
+kafka_broker_handler_fn kafka_write_markers;
 /* A Produce whose transaction, if any, is verified; with an `error` all its partitions are refused.
  */
 void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
@@ -273,7 +275,7 @@ void kafka_produce_verified(struct kafka_broker *b, struct sim_env *env,
 /* Answer the requests whose records are committed, or which have timed out. */
 void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env);
 
-void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_serve;
 void kafka_settle_fetches(struct kafka_broker *b, struct sim_env *env);
 void kafka_expire_fetches(struct kafka_broker *b, struct sim_env *env);
 
@@ -285,26 +287,22 @@ void kafka_fetch_from(struct kafka_broker *b, struct sim_env *env, uint32_t lead
 /* Stop waiting for the last request, and send the next one. */
 void kafka_fetch_again(struct kafka_broker *b, struct sim_env *env, uint32_t leader);
 void kafka_fetch_closed(struct kafka_broker *b, struct sim_env *env, uint32_t node);
-void kafka_fetched(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_fetched;
 
 void kafka_propose(struct kafka_broker *b, struct sim_env *env);
-void kafka_altered(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_altered;
 void kafka_shrink_isrs(struct kafka_broker *b, struct sim_env *env);
 
-void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env,
-                         const struct sim_event *event);
-void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
-                           const struct sim_event *event);
-void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_tell_metadata;
+kafka_broker_handler_fn kafka_tell_epoch_ends;
+kafka_broker_handler_fn kafka_tell_offsets;
 /* Ask the controller to create an internal topic. */
 void kafka_ask_for_topic(struct kafka_broker *b, struct sim_env *env, uint32_t which);
-void kafka_greet(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event);
+kafka_broker_handler_fn kafka_greet;
 /* -1 until the controller has given it ids. */
 int64_t kafka_new_producer_id(struct kafka_broker *b, struct sim_env *env);
-void kafka_ids_allocated(struct kafka_broker *b, struct sim_env *env,
-                         const struct sim_event *event);
-void kafka_give_producer_id(struct kafka_broker *b, struct sim_env *env,
-                            const struct sim_event *event);
+kafka_broker_handler_fn kafka_ids_allocated;
+kafka_broker_handler_fn kafka_give_producer_id;
 
 /* ---- In ZooKeeper mode only: zk/ ------------------------------------------------------------- */
 

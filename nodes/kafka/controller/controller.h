@@ -75,6 +75,9 @@ struct kafka_controller {
     uint32_t deferred_capacity;
 };
 
+typedef void kafka_controller_handler_fn(struct kafka_controller *c, struct sim_env *env,
+                                         const struct sim_event *event);
+
 extern const struct sim_node_kind kafka_controller_kind;
 
 /* ---- Between its files --------------------------------------------------------------------- */
@@ -82,8 +85,7 @@ extern const struct sim_node_kind kafka_controller_kind;
 #define KAFKA_ANSWER_BYTES 8192
 
 /* Handle a broker's request, a timer, or a change of the settings. */
-void kafka_controller_handle(struct kafka_controller *c, struct sim_env *env,
-                             const struct sim_event *event);
+kafka_controller_handler_fn kafka_controller_handle;
 /* Append a record and apply it. */
 void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
                             const struct kafka_out *record);
@@ -93,12 +95,9 @@ void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, ui
 
 void kafka_sessions_begin(struct kafka_controller *c, struct sim_env *env);
 void kafka_sessions_check(struct kafka_controller *c, struct sim_env *env);
-void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
-                            const struct sim_event *event);
-void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event);
-void kafka_allocate_ids(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event);
+kafka_controller_handler_fn kafka_broker_registers;
+kafka_controller_handler_fn kafka_broker_beats;
+kafka_controller_handler_fn kafka_allocate_ids;
 
 void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                            const struct kafka_partition_info *partition);
@@ -114,14 +113,11 @@ void kafka_broker_gone(struct kafka_controller *c, struct sim_env *env, uint32_t
                        bool lossy);
 /* Elect leaders for the partitions that have none. */
 void kafka_broker_back(struct kafka_controller *c, struct sim_env *env);
-void kafka_partitions_altered(struct kafka_controller *c, struct sim_env *env,
-                              const struct sim_event *event);
+kafka_controller_handler_fn kafka_partitions_altered;
 /* ElectLeaders and AlterPartitionReassignments. */
-void kafka_operator_asks(struct kafka_controller *c, struct sim_env *env,
-                         const struct sim_event *event);
+kafka_controller_handler_fn kafka_operator_asks;
 /* A broker needs an internal topic. */
-void kafka_topic_wanted(struct kafka_controller *c, struct sim_env *env,
-                        const struct sim_event *event);
+kafka_controller_handler_fn kafka_topic_wanted;
 /* Once no more brokers are registering. */
 void kafka_create_topics_soon(struct kafka_controller *c, struct sim_env *env);
 void kafka_create_topics(struct kafka_controller *c, struct sim_env *env);
