@@ -279,7 +279,7 @@ static void record_cells(const struct lab *lab, struct recorder *recorder)
         }
     }
     if (!lab->interrupted) {
-        (void)!recording_finish_sweep(recording); /* Errors are reported when it is closed. */
+        (void)!recording_finish(recording); /* Errors are reported when it is closed. */
     }
 }
 

@@ -221,7 +221,7 @@ static int sweep_scenario(const struct sweep_words *words, struct sweep_request 
     if (view.recorder.recording && !result.interrupted) {
         record_over_seeds(view.recorder.recording, scenario, result.over_seeds);
         recording_add_gaps(view.recorder.recording, &result.gaps);
-        (void)!recording_finish_sweep(view.recorder.recording);
+        (void)!recording_finish(view.recorder.recording);
     }
     const struct sweep_report r = {.request = request,
                                    .result = &result,

@@ -14,6 +14,7 @@ enum {
 };
 
 static const char *const level_names[] = {"outcome", "history", "trace"};
+static const char add_run[] = "insert or replace into run values (?, ?, ?, ?, ?, ?, ?, ?)";
 
 const char *recording_level_name(enum recording_level level)
 {
@@ -78,14 +79,30 @@ enum sim_status recording_execute(struct recording *recording, const char *sql)
     return recording->failed ? SIM_EIO : SIM_OK;
 }
 
-sqlite3_stmt *recording_prepare(struct recording *recording, const char *sql)
+/* The statement for `sql`, which is prepared at its first use. NULL after an error. */
+static sqlite3_stmt *statement_of(struct recording *recording, const char *sql)
 {
-    sqlite3_stmt *statement = NULL;
-    if (!recording->failed && sqlite3_prepare_v3(recording->db, sql, -1, SQLITE_PREPARE_PERSISTENT,
-                                                 &statement, NULL) != SQLITE_OK) {
+    struct recording_statement *s = recording->statements;
+    while (s->sql && s->sql != sql) {
+        s++;
+    }
+    assert(s + 1 < recording->statements + RECORDING_STATEMENTS_MAX);
+    if (!recording->failed && !s->sql &&
+        sqlite3_prepare_v3(recording->db, sql, -1, SQLITE_PREPARE_PERSISTENT, &s->prepared, NULL) !=
+            SQLITE_OK) {
         recording_fail(recording, NULL);
     }
-    return statement;
+    s->sql = sql;
+    return recording->failed ? NULL : s->prepared;
+}
+
+static void close_database(struct recording *recording)
+{
+    for (struct recording_statement *s = recording->statements; s->sql; s++) {
+        sqlite3_finalize(s->prepared);
+        *s = (struct recording_statement){0};
+    }
+    sqlite3_close(recording->db);
 }
 
 static void bind_number(sqlite3_stmt *statement, int place, bool present, int64_t value)
@@ -130,9 +147,10 @@ static void bind(sqlite3_stmt *statement, int place, char type, va_list *argumen
     }
 }
 
-void recording_row(struct recording *recording, sqlite3_stmt *statement, const char *types, ...)
+void recording_row(struct recording *recording, const char *sql, const char *types, ...)
 {
-    if (recording->failed) {
+    sqlite3_stmt *statement = statement_of(recording, sql);
+    if (!statement) {
         return;
     }
     assert((int)strlen(types) == sqlite3_bind_parameter_count(statement));
@@ -146,6 +164,16 @@ void recording_row(struct recording *recording, sqlite3_stmt *statement, const c
         recording_fail(recording, NULL);
     }
     sqlite3_reset(statement);
+}
+
+char *recording_end_text(struct recording *recording, sqlite3_str *text, char last)
+{
+    sqlite3_str_appendchar(text, 1, last);
+    char *whole = sqlite3_str_finish(text);
+    if (!whole) {
+        recording_fail(recording, "out of memory");
+    }
+    return whole;
 }
 
 /* ---- Begin ----------------------------------------------------------------------------------- */
@@ -173,47 +201,30 @@ struct recording *recording_create(const char *file, char *error, size_t error_b
 void recording_add_input(struct recording *recording, const char *name, const char *digest,
                          const char *used)
 {
-    sqlite3_stmt *add =
-        recording_prepare(recording, "insert into input select ?1, ?2, ?3 where not exists "
-                                     "(select 1 from input where file = ?1 and digest = ?2)");
-    recording_row(recording, add, "ttt", name, digest, used);
-    sqlite3_finalize(add);
+    recording_row(recording,
+                  "insert into input select ?1, ?2, ?3 where not exists "
+                  "(select 1 from input where file = ?1 and digest = ?2)",
+                  "ttt", name, digest, used);
 }
 
 static void add_identity(struct recording *recording, const struct recording_run *run,
                          const char *purpose)
 {
-    sqlite3_stmt *add = recording_prepare(
-        recording, "insert into recording values (?, ?, ?, ?, ?, ?, 'unfinished')");
-    recording_row(recording, add, "tttttu", purpose, recording_level_name(run->level), run->version,
+    recording_row(recording, "insert into recording values (?, ?, ?, ?, ?, ?, 'unfinished')",
+                  "tttttu", purpose, recording_level_name(run->level), run->version,
                   run->scenario_file, run->scenario_text, recording->plan->duration_ns);
-    sqlite3_finalize(add);
-    if (run->set_count > 0) {
-        add = recording_prepare(recording, "insert into scenario_set values (?, ?)");
-        for (size_t i = 0; i < run->set_count; i++) {
-            recording_row(recording, add, "it", (int64_t)i, run->sets[i]);
-        }
-        sqlite3_finalize(add);
+    for (size_t i = 0; i < run->set_count; i++) {
+        recording_row(recording, "insert into scenario_set values (?, ?)", "it", (int64_t)i,
+                      run->sets[i]);
     }
     for (size_t i = 0; i < run->input_count; i++) {
         recording_add_input(recording, run->inputs[i].name, run->inputs[i].digest,
                             run->inputs[i].used);
     }
     for (size_t i = 0; i < run->plugin_count; i++) {
-        add = recording_prepare(recording, "insert into plugin values (?, printf('%016x', ?))");
-        recording_row(recording, add, "ti", run->plugins[i].file, (int64_t)run->plugins[i].digest);
-        sqlite3_finalize(add);
+        recording_row(recording, "insert into plugin values (?, printf('%016x', ?))", "ti",
+                      run->plugins[i].file, (int64_t)run->plugins[i].digest);
     }
-}
-
-static void prepare_outcomes(struct recording *recording)
-{
-    recording->add_run =
-        recording_prepare(recording, "insert or replace into run values (?, ?, ?, ?, ?, ?, ?, ?)");
-    recording->add_verdict =
-        recording_prepare(recording, "insert or replace into judged values (?, ?)");
-    recording->add_metric =
-        recording_prepare(recording, "insert or replace into measured values (?, ?)");
 }
 
 static enum sim_status begin(struct recording *recording, const struct recording_run *run,
@@ -232,12 +243,10 @@ static enum sim_status begin(struct recording *recording, const struct recording
         return status;
     }
     add_identity(recording, run, purpose);
-    prepare_outcomes(recording);
     if (!recording->in_memory) { /* Else they came with the image. */
         recording_add_outcome_names(recording);
     }
-    recording_add_check_names(recording);
-    recording_add_measure_names(recording);
+    recording_add_plan_outcome_names(recording);
     return recording->failed ? SIM_EIO : SIM_OK;
 }
 
@@ -262,11 +271,8 @@ static enum sim_status commit_first(struct recording *recording)
     if (recording_publish(recording) != SIM_OK) {
         return SIM_EIO;
     }
-    sqlite3_finalize(recording->add_run);
-    sqlite3_finalize(recording->add_verdict);
-    sqlite3_finalize(recording->add_metric);
+    close_database(recording);
     recording_open_file(recording);
-    prepare_outcomes(recording);
     return recording_execute(recording, "begin");
 }
 
@@ -278,7 +284,7 @@ const struct sim_sink *recording_begin_run(struct recording *recording,
     if (begin(recording, run, plan, "run") != SIM_OK) {
         return NULL;
     }
-    recording_row(recording, recording->add_run, "itnnnnnn", (int64_t)run->seed, "unfinished");
+    recording_row(recording, add_run, "itnnnnnn", (int64_t)run->seed, "unfinished");
     if (run->level != RECORDING_OUTCOME) {
         recording_add_plan(recording);
         recording_add_faults(recording, plan->faults, 0, plan->fault_count);
@@ -303,39 +309,33 @@ enum sim_status recording_begin_sweep(struct recording *recording,
 
 void recording_add_seeds(struct recording *recording, uint64_t first_seed, uint64_t last_seed)
 {
-    sqlite3_stmt *add = recording_prepare(recording, "insert into sweep values (?, ?)");
-    recording_row(recording, add, "ii", (int64_t)first_seed, (int64_t)last_seed);
-    sqlite3_finalize(add);
+    recording_row(recording, "insert into sweep values (?, ?)", "ii", (int64_t)first_seed,
+                  (int64_t)last_seed);
 }
 
 void recording_add_cell(struct recording *recording, uint32_t cell, const char *setting,
                         const char *value)
 {
-    sqlite3_stmt *add = recording_prepare(recording, "insert into cell values (?, ?, ?)");
-    recording_row(recording, add, "itt", (int64_t)cell, setting, value);
-    sqlite3_finalize(add);
+    recording_row(recording, "insert into cell values (?, ?, ?)", "itt", (int64_t)cell, setting,
+                  value);
 }
 
 void recording_add_gaps(struct recording *recording, const struct gaps *gaps)
 {
-    sqlite3_stmt *add = recording_prepare(recording, "insert or replace into gap values (?, ?, ?)");
     for (uint32_t i = 0; i < gaps->count; i++) {
         const struct gap *gap = &gaps->items[i];
         if (gap->kind != GAP_WORKER_DIED) { /* That seed has its own row. */
-            recording_row(recording, add, "tti", gap->text, gaps_kind_name(gap->kind),
-                          (int64_t)gap->accepted);
+            recording_row(recording, "insert or replace into gap values (?, ?, ?)", "tti",
+                          gap->text, gaps_kind_name(gap->kind), (int64_t)gap->accepted);
         }
     }
-    sqlite3_finalize(add);
 }
 
 void recording_add_over_seeds(struct recording *recording, const char *expected, const char *value,
                               bool met)
 {
-    sqlite3_stmt *add =
-        recording_prepare(recording, "insert or replace into over_seeds values (?, ?, ?)");
-    recording_row(recording, add, "tTo", expected, value, *value != '\0', (int64_t)met);
-    sqlite3_finalize(add);
+    recording_row(recording, "insert or replace into over_seeds values (?, ?, ?)", "tTo", expected,
+                  value, *value != '\0', (int64_t)met);
 }
 
 /* The measures of the plan as a JSON array, for sqlite3_free(). NULL: the recording has failed. */
@@ -347,26 +347,15 @@ static char *vector_of(struct recording *recording, const uint64_t *values)
         sqlite3_str_appendf(text, values[i] == SIM_UNMEASURED ? "null" : "%lld",
                             (long long)values[i]);
     }
-    sqlite3_str_appendchar(text, 1, ']');
-    char *vector = sqlite3_str_finish(text);
-    if (!vector) {
-        (void)recording_fail(recording, "out of memory");
-    }
-    return vector;
+    return recording_end_text(recording, text, ']');
 }
 
 void recording_add_cell_run(struct recording *recording, uint32_t cell, uint64_t seed,
                             const uint64_t *measures, bool met, const char *verdicts)
 {
-    if (!recording->add_cell_metric) {
-        recording->add_cell_metric = recording_prepare(
-            recording, "insert or replace into cell_measured values (?, ?, ?, ?, ?)");
-    }
     char *vector = vector_of(recording, measures);
-    if (vector) {
-        recording_row(recording, recording->add_cell_metric, "iitit", (int64_t)cell, (int64_t)seed,
-                      vector, (int64_t)met, verdicts);
-    }
+    recording_row(recording, "insert or replace into cell_measured values (?, ?, ?, ?, ?)", "iitit",
+                  (int64_t)cell, (int64_t)seed, vector, (int64_t)met, verdicts);
     sqlite3_free(vector);
 }
 
@@ -378,11 +367,9 @@ static void add_finding(struct recording *recording, uint64_t seed, const struct
     if (!at && (!c->detail || !*c->detail)) {
         return;
     }
-    sqlite3_stmt *add =
-        recording_prepare(recording, "insert or replace into finding values (?, ?, ?, ?, ?)");
-    recording_row(recording, add, "iiooT", (int64_t)seed, recording_check_id(&c->check), at,
-                  (int64_t)c->at_ns, at, (int64_t)c->event, c->detail);
-    sqlite3_finalize(add);
+    recording_row(recording, "insert or replace into finding values (?, ?, ?, ?, ?)", "iiooT",
+                  (int64_t)seed, recording_check_id(&c->check), at, (int64_t)c->at_ns, at,
+                  (int64_t)c->event, c->detail);
 }
 
 static void add_verdicts(struct recording *recording, uint64_t seed,
@@ -397,39 +384,31 @@ static void add_verdicts(struct recording *recording, uint64_t seed,
                                                               checks[i].exercised));
         add_finding(recording, seed, &checks[i]);
     }
-    sqlite3_str_appendchar(text, 1, '}');
-    char *vector = sqlite3_str_finish(text);
-    if (vector) {
-        recording_row(recording, recording->add_verdict, "it", (int64_t)seed, vector);
-    } else {
-        (void)recording_fail(recording, "out of memory");
-    }
+    char *vector = recording_end_text(recording, text, '}');
+    recording_row(recording, "insert or replace into judged values (?, ?)", "it", (int64_t)seed,
+                  vector);
     sqlite3_free(vector);
 }
 
 static void add_measures(struct recording *recording, uint64_t seed, const uint64_t *values)
 {
     char *vector = vector_of(recording, values);
-    if (vector) {
-        recording_row(recording, recording->add_metric, "it", (int64_t)seed, vector);
-    }
+    recording_row(recording, "insert or replace into measured values (?, ?)", "it", (int64_t)seed,
+                  vector);
     sqlite3_free(vector);
 }
 
 static void add_outages(struct recording *recording, const struct recording_result *result)
 {
     const struct sim_plan *plan = recording->plan;
-    sqlite3_stmt *add =
-        recording_prepare(recording, "insert into outage values (?, ?, ?, ?, ?, ?, ?)");
     for (size_t i = 0; i < result->outage_count; i++) {
         const struct sim_outage *o = &result->outages[i];
-        recording_row(recording, add, "ittTTii", (int64_t)(i + 1), o->reads ? "reads" : "writes",
-                      plan->groups[o->group].name,
+        recording_row(recording, "insert into outage values (?, ?, ?, ?, ?, ?, ?)", "ittTTii",
+                      (int64_t)(i + 1), o->reads ? "reads" : "writes", plan->groups[o->group].name,
                       o->clients.scope == SIM_OF_ZONE ? sim_place_name(plan, o->clients) : "",
                       o->clients.scope == SIM_OF_WORKLOAD ? sim_place_name(plan, o->clients) : "",
                       (int64_t)o->from_ns, (int64_t)o->until_ns);
     }
-    sqlite3_finalize(add);
 }
 
 static void hash_text(uint64_t hash, char text[17])
@@ -439,18 +418,17 @@ static void hash_text(uint64_t hash, char text[17])
 
 static void add_checkpoints(struct recording *recording, const struct recording_result *result)
 {
-    sqlite3_stmt *add = recording_prepare(recording, "insert into checkpoint values (?, ?)");
     for (size_t i = 0; i < result->checkpoint_count; i++) {
         char hash[17];
         hash_text(result->checkpoints[i], hash);
-        recording_row(recording, add, "it", (int64_t)((i + 1) * SIM_CHECKPOINT_EVERY), hash);
+        recording_row(recording, "insert into checkpoint values (?, ?)", "it",
+                      (int64_t)((i + 1) * SIM_CHECKPOINT_EVERY), hash);
     }
-    sqlite3_finalize(add);
 }
 
-static void finish(struct recording *recording)
+enum sim_status recording_finish(struct recording *recording)
 {
-    recording_execute(recording, "update recording set state = 'finished'");
+    return recording_execute(recording, "update recording set state = 'finished'");
 }
 
 enum sim_status recording_finish_result(struct recording *recording,
@@ -462,7 +440,7 @@ enum sim_status recording_finish_result(struct recording *recording,
     char hash[17];
     hash_text(result->hash, hash);
     const bool whole = !result->stopped;
-    recording_row(recording, recording->add_run, "itToiion", (int64_t)recording->seed,
+    recording_row(recording, add_run, "itToiion", (int64_t)recording->seed,
                   whole ? "finished" : "unfinished", whole ? hash : "", whole,
                   (int64_t)result->events, (int64_t)result->simulated_ns, (int64_t)result->wall_ns,
                   whole, (int64_t)result->met);
@@ -477,7 +455,7 @@ enum sim_status recording_finish_result(struct recording *recording,
                              result->fault_count);
     }
     if (whole) {
-        finish(recording);
+        return recording_finish(recording);
     }
     return recording->failed ? SIM_EIO : SIM_OK;
 }
@@ -491,7 +469,7 @@ enum sim_status recording_add_outcome(struct recording *recording,
     char hash[17];
     hash_text(outcome->hash, hash);
     const bool crashed = outcome->signal != 0;
-    recording_row(recording, recording->add_run, "itToonio", (int64_t)outcome->seed,
+    recording_row(recording, add_run, "itToonio", (int64_t)outcome->seed,
                   crashed ? "crashed" : "finished", crashed ? "" : hash, !crashed,
                   (int64_t)outcome->events, !crashed, (int64_t)outcome->simulated_ns,
                   (int64_t)(outcome->met && !crashed), crashed, (int64_t)outcome->signal);
@@ -508,22 +486,12 @@ enum sim_status recording_add_outcome(struct recording *recording,
     return recording->failed ? SIM_EIO : SIM_OK;
 }
 
-enum sim_status recording_finish_sweep(struct recording *recording)
-{
-    finish(recording);
-    return recording->failed ? SIM_EIO : SIM_OK;
-}
-
 /* ---- Close ----------------------------------------------------------------------------------- */
 
 static void release(struct recording *recording)
 {
-    sqlite3_finalize(recording->add_run);
-    sqlite3_finalize(recording->add_verdict);
-    sqlite3_finalize(recording->add_metric);
-    sqlite3_finalize(recording->add_cell_metric);
-    recording_events_release(recording);
-    sqlite3_close(recording->db);
+    close_database(recording);
+    free(recording->pending);
     free(recording->file);
     free(recording->partial);
     free(recording);

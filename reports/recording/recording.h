@@ -172,7 +172,7 @@ struct recording_outcome {
 /* A seed that is there already is replaced. */
 SIM_NODISCARD enum sim_status recording_add_outcome(struct recording *recording,
                                                     const struct recording_outcome *outcome);
-SIM_NODISCARD enum sim_status recording_finish_sweep(struct recording *recording);
+SIM_NODISCARD enum sim_status recording_finish(struct recording *recording);
 
 /* Commit and close. A run or sweep that was not finished stays `unfinished`. SIM_EIO: a write has
  * failed, now or earlier; the file was removed, and `error` has the reason. Releases the recording

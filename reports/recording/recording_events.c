@@ -159,9 +159,9 @@ void recording_events_flush(struct recording *recording)
         recording->pending_count = 0;
         return;
     }
-    sqlite3_stmt *statement =
-        is_contiguous(recording) ? recording->append_events : recording->insert_events;
-    recording_row(recording, statement, "");
+    const char *append = "insert into event (" COLUMNS ") select " COLUMNS " from pending_event";
+    const char *insert = "insert into event select sequence, " COLUMNS " from pending_event";
+    recording_row(recording, is_contiguous(recording) ? append : insert, "");
     recording->last_sequence = recording->pending[recording->pending_count - 1].sequence;
     recording->events_uncommitted += recording->pending_count;
     recording->pending_count = 0;
@@ -188,8 +188,8 @@ static void record(void *context, const struct sim_record *r)
 static void record_line(void *context, uint64_t sequence, uint64_t time_ns, uint32_t node,
                         const char *line)
 {
-    struct recording *recording = context;
-    recording_row(recording, recording->add_line, "uuut", sequence, time_ns, (uint64_t)node, line);
+    recording_row(context, "insert into log values (?, ?, ?, ?)", "uuut", sequence, time_ns,
+                  (uint64_t)node, line);
 }
 
 uint32_t recording_level_kinds(enum recording_level level)
@@ -216,22 +216,7 @@ enum sim_status recording_events_begin(struct recording *recording)
                                                      &pending_module, recording) != SQLITE_OK) {
         return recording_fail(recording, "out of memory");
     }
-    recording->append_events = recording_prepare(
-        recording, "insert into event (" COLUMNS ") select " COLUMNS " from pending_event");
-    recording->insert_events = recording_prepare(
-        recording, "insert into event select sequence, " COLUMNS " from pending_event");
-    recording->add_line = recording_prepare(recording, "insert into log values (?, ?, ?, ?)");
     recording->sink.log = record_line;
     recording_service_begin(recording);
     return recording->failed ? SIM_EIO : SIM_OK;
-}
-
-void recording_events_release(struct recording *recording)
-{
-    sqlite3_finalize(recording->append_events);
-    sqlite3_finalize(recording->insert_events);
-    sqlite3_finalize(recording->add_line);
-    sqlite3_finalize(recording->add_step);
-    sqlite3_finalize(recording->add_loss);
-    free(recording->pending);
 }

@@ -68,13 +68,12 @@ enum sim_status recording_check_target(const char *file, char *error, size_t err
 static void add_views(struct recording *recording)
 {
     sqlite3_db_config(recording->db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, NULL);
-    sqlite3_stmt *add = recording_prepare(
-        recording, "insert into sqlite_schema (type, name, tbl_name, rootpage, sql) "
-                   "values ('view', ?1, ?1, 0, ?2)");
     for (const struct recording_view *view = recording_outcome_views; view->name; view++) {
-        recording_row(recording, add, "tt", view->name, view->sql);
+        recording_row(recording,
+                      "insert into sqlite_schema (type, name, tbl_name, rootpage, sql) "
+                      "values ('view', ?1, ?1, 0, ?2)",
+                      "tt", view->name, view->sql);
     }
-    sqlite3_finalize(add);
     sqlite3_db_config(recording->db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 0, NULL);
 }
 
@@ -138,7 +137,6 @@ enum sim_status recording_open_empty(struct recording *recording, uint32_t page_
 
 enum sim_status recording_open_file(struct recording *recording)
 {
-    sqlite3_close(recording->db);
     const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX;
     if (sqlite3_open_v2(recording->file, &recording->db, flags, NULL) != SQLITE_OK) {
         return recording_fail(recording, NULL);

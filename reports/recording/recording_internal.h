@@ -15,6 +15,7 @@
 #include <sqlite3.h>
 
 enum {
+    RECORDING_STATEMENTS_MAX = 40,
     RECORDING_BATCH = 1024,      /* Events that one statement inserts. */
     RECORDING_COMMIT = 64 * 1024 /* Events between two commits at level trace. */
 };
@@ -42,10 +43,10 @@ struct recording {
 
     uint64_t seed;
     const struct sim_plan *plan;
-    sqlite3_stmt *add_run; /* Prepared once: a sweep uses them for every seed. */
-    sqlite3_stmt *add_verdict;
-    sqlite3_stmt *add_metric;
-    sqlite3_stmt *add_cell_metric; /* NULL: no lab. */
+    struct recording_statement {
+        const char *sql; /* NULL ends the list. */
+        sqlite3_stmt *prepared;
+    } statements[RECORDING_STATEMENTS_MAX];
     size_t outcomes_uncommitted;
 
     /* recording_events.c */
@@ -54,15 +55,10 @@ struct recording {
     size_t pending_count;
     size_t events_uncommitted;
     uint64_t last_sequence; /* Of the last event written. */
-    sqlite3_stmt *append_events;
-    sqlite3_stmt *insert_events;
-    sqlite3_stmt *add_line;
 
     /* recording_service.c */
     struct sim_load_sink load_sink;
     struct recording_step step; /* The latest; it is not written yet. */
-    sqlite3_stmt *add_step;
-    sqlite3_stmt *add_loss;
 };
 
 /* Store an error, unless there is one already. Returns SIM_EIO. With a NULL format, uses SQLite's
@@ -73,13 +69,13 @@ __attribute__((format(printf, 2, 3))) enum sim_status recording_fail(struct reco
 /* ---- SQL; all do nothing after an error ---------------------------------------------------- */
 
 enum sim_status recording_execute(struct recording *recording, const char *sql);
-/* NULL on error. */
-sqlite3_stmt *recording_prepare(struct recording *recording, const char *sql);
-/* Bind the arguments and run once. Letters of `types`, and their arguments:
+/* Run `sql`, a constant, with the arguments. Letters of `types`, and their arguments:
  *     i int64_t              u uint64_t, NULL if UINT64_MAX     t text, or NULL
  *     o bool and int64_t,    w uint32_t, NULL if UINT32_MAX     T text, NULL if empty
  *       NULL if false        n nothing: NULL */
-void recording_row(struct recording *recording, sqlite3_stmt *statement, const char *types, ...);
+void recording_row(struct recording *recording, const char *sql, const char *types, ...);
+/* Add the last character. The result is for sqlite3_free(); NULL: the recording has failed. */
+char *recording_end_text(struct recording *recording, sqlite3_str *text, char last);
 
 /* ---- recording_history.c ------------------------------------------------------------------- */
 
@@ -98,7 +94,7 @@ void recording_service_finish(struct recording *recording, const struct sim_worl
  * or with those of all levels. */
 enum sim_status recording_open_memory(struct recording *recording);
 enum sim_status recording_open_empty(struct recording *recording, uint32_t page_bytes);
-/* Close the database in memory, which has no statements left, and go on in its published file. */
+/* Go on in the published file, after the database in memory has been closed. */
 enum sim_status recording_open_file(struct recording *recording);
 /* Put the database in memory in place as a file. */
 enum sim_status recording_publish(struct recording *recording);
@@ -107,10 +103,8 @@ void recording_remove(struct recording *recording);
 /* ---- recording_plan.c ------------------------------------------------------------------------ */
 
 void recording_add_outcome_names(struct recording *recording);
-/* Add the names of the groups' checks that differ from those added above. */
-void recording_add_check_names(struct recording *recording);
-/* Add the names of the measures of groups and zones. */
-void recording_add_measure_names(struct recording *recording);
+/* Add the names of the plan's checks and measures that differ from those added above. */
+void recording_add_plan_outcome_names(struct recording *recording);
 void recording_add_plan(struct recording *recording);
 void recording_add_faults(struct recording *recording, const struct sim_fault *faults, size_t first,
                           size_t count);
@@ -119,6 +113,5 @@ void recording_add_faults(struct recording *recording, const struct sim_fault *f
 
 enum sim_status recording_events_begin(struct recording *recording);
 void recording_events_flush(struct recording *recording);
-void recording_events_release(struct recording *recording);
 
 #endif

@@ -18,8 +18,9 @@ static_assert(SIM_FATE_LOST == 1, "change the view messages too");
 
 enum { KINDS_MAX = 64, WORDS_MAX = 512 };
 
-static const char *const outcome_names[SIM_OUTCOME_COUNT] = {"open", "ok", "fail", "info"};
-static const char *const status_names[] = {"ok", "enomem", "einval", "efull", "eio", "enospc"};
+static const char *const outcome_names[SIM_OUTCOME_COUNT + 1] = {"open", "ok", "fail", "info"};
+static const char *const status_names[] = {"ok",  "enomem", "einval", "efull",
+                                           "eio", "enospc", NULL};
 static const char *const fate_names[] = {"lost",          "duplicated", "reordered", "corrupted",
                                          "retransmitted", "tampered",   "forged",    "replayed"};
 static const char *const shape_names[SIM_CUT_COUNT] = {"between", "one way", "isolate",
@@ -27,28 +28,18 @@ static const char *const shape_names[SIM_CUT_COUNT] = {"between", "one way", "is
 
 /* ---- Names ----------------------------------------------------------------------------------- */
 
-struct names {
-    struct recording *recording;
-    sqlite3_stmt *add;
-};
-
-static struct names names_open(struct recording *recording)
-{
-    return (struct names){recording, recording_prepare(recording, "insert or ignore into name "
-                                                                  "values (?, ?, ?, ?)")};
-}
-
-static void add_name(const struct names *names, const char *what, size_t owner, size_t id,
+static void add_name(struct recording *recording, const char *what, size_t owner, size_t id,
                      const char *text)
 {
-    recording_row(names->recording, names->add, "tiit", what, (int64_t)owner, (int64_t)id, text);
+    recording_row(recording, "insert or ignore into name values (?, ?, ?, ?)", "tiit", what,
+                  (int64_t)owner, (int64_t)id, text);
 }
 
-static void add_list(const struct names *names, const char *what, size_t owner,
+static void add_list(struct recording *recording, const char *what, size_t owner,
                      const char *const *texts)
 {
     for (size_t i = 0; texts && texts[i]; i++) {
-        add_name(names, what, owner, i, texts[i]);
+        add_name(recording, what, owner, i, texts[i]);
     }
 }
 
@@ -57,146 +48,125 @@ static void add_outcome_name(void *context, const char *what, uint32_t id, const
     add_name(context, what, 0, id, text);
 }
 
-void recording_add_check_names(struct recording *recording)
+void recording_add_plan_outcome_names(struct recording *recording)
 {
+    static const char add[] = "insert or replace into name values (?, 0, ?, ?)";
     const struct sim_plan *plan = recording->plan;
-    sqlite3_stmt *add = NULL;
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_name name = sim_check_name(plan, c->group, c->check);
         if (c->group > 0 || c->check >= SIM_CHECK_COUNT ||
             strcmp(name.text, sim_check_infos[c->check].name) != 0) {
-            add = add ? add
-                      : recording_prepare(recording,
-                                          "insert or replace into name values ('check', 0, ?, ?)");
-            recording_row(recording, add, "it", recording_check_id(c), name.text);
+            recording_row(recording, add, "tit", "check", recording_check_id(c), name.text);
         }
     }
-    sqlite3_finalize(add);
-}
-
-void recording_add_measure_names(struct recording *recording)
-{
-    const struct sim_plan *plan = recording->plan;
-    const size_t count = sim_measure_count(plan);
-    sqlite3_stmt *add = count > sim_metric_count
-                            ? recording_prepare(recording, "insert or replace into name values "
-                                                           "('metric', 0, ?, ?)")
-                            : NULL;
-    for (size_t i = sim_metric_count; i < count; i++) {
+    for (size_t i = sim_metric_count, count = sim_measure_count(plan); i < count; i++) {
         const struct sim_measure measure = sim_measure_at(plan, i);
-        recording_row(recording, add, "it", (int64_t)i,
+        recording_row(recording, add, "tit", "metric", (int64_t)i,
                       sim_measure_name(plan, &measure, true).text);
     }
-    sqlite3_finalize(add);
 }
 
 void recording_add_outcome_names(struct recording *recording)
 {
-    struct names names = names_open(recording);
-    recording_each_outcome_name(add_outcome_name, &names);
-    sqlite3_finalize(names.add);
+    recording_each_outcome_name(add_outcome_name, recording);
 }
 
-static void add_fixed_names(const struct names *names)
+static void add_fixed_names(struct recording *recording)
 {
     for (uint32_t i = 0; i < SIM_REC_KIND_COUNT; i++) {
-        add_name(names, "event", 0, i, sim_record_kind_name(i));
+        add_name(recording, "event", 0, i, sim_record_kind_name(i));
         if (event_labels[i]) {
-            add_name(names, "label", 0, i, event_labels[i]);
+            add_name(recording, "label", 0, i, event_labels[i]);
         }
     }
     for (uint32_t i = 0; i < SIM_DROP_COUNT; i++) {
-        add_name(names, "drop", 0, i, sim_drop_name(i));
+        add_name(recording, "drop", 0, i, sim_drop_name(i));
     }
     for (uint32_t i = 0; i < SIM_FAULT_KIND_COUNT; i++) {
-        add_name(names, "fault", 0, i, sim_fault_kind_name(i));
+        add_name(recording, "fault", 0, i, sim_fault_kind_name(i));
     }
     for (uint32_t i = 0; i < SIM_FUNCTION_COUNT; i++) {
-        add_name(names, "function", 0, i, sim_operation_types[i].name);
+        add_name(recording, "function", 0, i, sim_operation_types[i].name);
     }
-    for (uint32_t i = 0; i < SIM_OUTCOME_COUNT; i++) {
-        add_name(names, "outcome", 0, i, outcome_names[i]);
-    }
-    for (size_t i = 0; i < sizeof status_names / sizeof status_names[0]; i++) {
-        add_name(names, "status", 0, i, status_names[i]);
-    }
+    add_list(recording, "outcome", 0, outcome_names);
+    add_list(recording, "status", 0, status_names);
     for (size_t i = 0; i < sizeof fate_names / sizeof fate_names[0]; i++) {
-        add_name(names, "fate", 0, (size_t)1 << i, fate_names[i]); /* By its bit. */
+        add_name(recording, "fate", 0, (size_t)1 << i, fate_names[i]); /* By its bit. */
     }
 }
 
 /* Add the names of the messages that a kind of nodes can send; NULL: clients. */
-static void add_messages(const struct names *names, size_t id, const struct sim_node_kind *kind)
+static void add_messages(struct recording *recording, size_t id, const struct sim_node_kind *kind)
 {
-    const struct sim_plan *plan = names->recording->plan;
+    const struct sim_plan *plan = recording->plan;
     for (uint32_t m = sim_message_next(plan, kind, SIM_NOBODY); m != SIM_NOBODY;
          m = sim_message_next(plan, kind, m)) {
-        add_name(names, "message", id, m, sim_message_name(plan, kind, m));
+        add_name(recording, "message", id, m, sim_message_name(plan, kind, m));
     }
 }
 
 /* Add the names of a kind's own operations, and of their arguments. */
-static void add_operation_names(const struct names *names, size_t id,
+static void add_operation_names(struct recording *recording, size_t id,
                                 const struct sim_node_kind *kind)
 {
     for (uint32_t i = 0; i < kind->operation_count; i++) {
         const struct sim_operation_type *type = &kind->operations[i];
         const size_t function = SIM_FUNCTION_OWN + i;
         const char *const arguments[] = {type->key.name, type->value.name, type->expected.name};
-        add_name(names, "function", id, function, type->name);
+        add_name(recording, "function", id, function, type->name);
         for (size_t k = 0; k < 3; k++) {
             if (arguments[k]) {
-                add_name(names, "argument", id, 4 * function + k, arguments[k]);
+                add_name(recording, "argument", id, 4 * function + k, arguments[k]);
             }
         }
     }
 }
 
 /* For a fact whose value is a node: add the names of all nodes as its values. */
-static void add_nodes(const struct names *names, size_t owner)
+static void add_nodes(struct recording *recording, size_t owner)
 {
-    const struct sim_plan *plan = names->recording->plan;
-    add_name(names, "value", owner, SIZE_MAX, "none"); /* -1 */
+    const struct sim_plan *plan = recording->plan;
+    add_name(recording, "value", owner, SIZE_MAX, "none"); /* -1 */
     for (uint32_t i = 0; i < plan->node_count && plan->nodes[i].kind; i++) {
-        add_name(names, "value", owner, i, plan->nodes[i].name);
+        add_name(recording, "value", owner, i, plan->nodes[i].name);
     }
 }
 
-static void add_kind_names(const struct names *names, size_t id, const struct sim_node_kind *kind)
+static void add_kind_names(struct recording *recording, size_t id, const struct sim_node_kind *kind)
 {
-    add_name(names, "node kind", 0, id, kind->name);
-    add_messages(names, id, kind);
-    add_list(names, "command", id, kind->commands);
-    add_operation_names(names, id, kind);
+    add_name(recording, "node kind", 0, id, kind->name);
+    add_messages(recording, id, kind);
+    add_list(recording, "command", id, kind->commands);
+    add_operation_names(recording, id, kind);
     for (uint32_t i = 0; i < kind->tell_count; i++) {
-        add_name(names, "tell", id, i, kind->tells[i].name);
-        add_list(names, "field", 256 * id + i, kind->tells[i].fields);
+        add_name(recording, "tell", id, i, kind->tells[i].name);
+        add_list(recording, "field", 256 * id + i, kind->tells[i].fields);
     }
     for (uint32_t i = 0; i < kind->fact_count; i++) {
-        add_name(names, "fact", id, i, kind->facts[i].name);
+        add_name(recording, "fact", id, i, kind->facts[i].name);
         if (kind->facts[i].values == sim_fact_is_node) {
-            add_nodes(names, 256 * id + i);
+            add_nodes(recording, 256 * id + i);
         } else {
-            add_list(names, "value", 256 * id + i, kind->facts[i].values);
+            add_list(recording, "value", 256 * id + i, kind->facts[i].values);
         }
     }
     for (uint32_t i = 0; i < kind->setting_count; i++) {
-        add_name(names, "setting", id, i, kind->settings[i].name);
-        add_list(names, "choice", 256 * id + i, kind->settings[i].choices);
+        add_name(recording, "setting", id, i, kind->settings[i].name);
+        add_list(recording, "choice", 256 * id + i, kind->settings[i].choices);
     }
     for (uint32_t i = 0; i < kind->bug_count; i++) {
-        add_name(names, "bug", id, i, kind->bugs[i].name);
+        add_name(recording, "bug", id, i, kind->bugs[i].name);
     }
 }
 
-static void add_plan_names(const struct names *names, const struct sim_plan *plan)
+static void add_plan_names(struct recording *recording, const struct sim_plan *plan)
 {
     for (uint32_t i = 0; i < plan->administrator_count; i++) {
-        add_name(names, "administrator", 0, i, plan->administrators[i]);
+        add_name(recording, "administrator", 0, i, plan->administrators[i]);
     }
     for (uint32_t i = 0; i < plan->zone_count; i++) {
-        add_name(names, "zone", 0, i, plan->zones[i].name);
+        add_name(recording, "zone", 0, i, plan->zones[i].name);
     }
 }
 
@@ -221,12 +191,13 @@ static size_t kind_id(struct kinds *kinds, const struct sim_node_kind *kind)
     return id;
 }
 
-static void add_node(struct recording *recording, sqlite3_stmt *add, uint32_t node, size_t kind)
+static void add_node(struct recording *recording, uint32_t node, size_t kind)
 {
     const struct sim_plan *plan = recording->plan;
     const struct sim_plan_node *n = &plan->nodes[node];
     const struct sim_plan_zone *zone = &plan->zones[n->zone];
-    recording_row(recording, add, "ititttii", (int64_t)node, n->name, (int64_t)kind,
+    recording_row(recording, "insert into node values (?, ?, ?, ?, ?, ?, ?, ?)", "ititttii",
+                  (int64_t)node, n->name, (int64_t)kind,
                   n->kind ? plan->groups[n->group].name : plan->workloads[n->group].name,
                   zone->name, plan->regions[zone->region], (int64_t)n->absent, (int64_t)n->bugs);
 }
@@ -234,34 +205,26 @@ static void add_node(struct recording *recording, sqlite3_stmt *add, uint32_t no
 void recording_add_plan(struct recording *recording)
 {
     const struct sim_plan *plan = recording->plan;
-    const struct names names = names_open(recording);
     struct kinds kinds = {.count = 0};
-    sqlite3_stmt *add_to_nodes =
-        recording_prepare(recording, "insert into node values (?, ?, ?, ?, ?, ?, ?, ?)");
-    sqlite3_stmt *add_setting =
-        recording_prepare(recording, "insert into setting values (?, ?, ?, ?)");
 
-    add_fixed_names(&names);
-    add_plan_names(&names, plan);
+    add_fixed_names(recording);
+    add_plan_names(recording, plan);
     for (uint32_t i = 0; i < plan->node_count; i++) {
         const struct sim_plan_node *node = &plan->nodes[i];
-        add_node(recording, add_to_nodes, i, kind_id(&kinds, node->kind));
+        add_node(recording, i, kind_id(&kinds, node->kind));
         for (uint32_t s = 0; node->kind && s < node->kind->setting_count; s++) {
-            recording_row(recording, add_setting, "iiii", (int64_t)i, (int64_t)s,
-                          node->settings[s].low, node->settings[s].high);
+            recording_row(recording, "insert into setting values (?, ?, ?, ?)", "iiii", (int64_t)i,
+                          (int64_t)s, node->settings[s].low, node->settings[s].high);
         }
     }
     for (size_t i = 0; i < kinds.count; i++) {
         if (kinds.kinds[i]) {
-            add_kind_names(&names, i, kinds.kinds[i]);
+            add_kind_names(recording, i, kinds.kinds[i]);
         } else {
-            add_name(&names, "node kind", 0, i, "client");
-            add_messages(&names, i, NULL);
+            add_name(recording, "node kind", 0, i, "client");
+            add_messages(recording, i, NULL);
         }
     }
-    sqlite3_finalize(add_setting);
-    sqlite3_finalize(add_to_nodes);
-    sqlite3_finalize(names.add);
 }
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
@@ -326,8 +289,6 @@ void recording_add_faults(struct recording *recording, const struct sim_fault *f
                           size_t count)
 {
     const struct sim_plan *plan = recording->plan;
-    sqlite3_stmt *add =
-        recording_prepare(recording, "insert into fault values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     for (size_t i = first; i < count; i++) {
         const struct sim_fault *f = &faults[i];
         char targets[WORDS_MAX];
@@ -339,10 +300,9 @@ void recording_add_faults(struct recording *recording, const struct sim_fault *f
         }
         describe_selection(peers, plan, &f->peers);
         const char *shape = f->kind == SIM_FAULT_PARTITION ? shape_names[f->shape] : NULL;
-        recording_row(recording, add, "iiiioottti", (int64_t)i, (int64_t)f->kind,
-                      (int64_t)(i >= plan->fault_count), (int64_t)f->at_ns, f->for_ns != 0,
-                      (int64_t)f->for_ns, f->every_ns != 0, (int64_t)f->every_ns, targets, peers,
-                      shape, fault_amount(f));
+        recording_row(recording, "insert into fault values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                      "iiiioottti", (int64_t)i, (int64_t)f->kind, (int64_t)(i >= plan->fault_count),
+                      (int64_t)f->at_ns, f->for_ns != 0, (int64_t)f->for_ns, f->every_ns != 0,
+                      (int64_t)f->every_ns, targets, peers, shape, fault_amount(f));
     }
-    sqlite3_finalize(add);
 }

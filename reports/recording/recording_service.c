@@ -6,8 +6,8 @@ static void write_step(struct recording *recording)
 {
     const struct recording_step *s = &recording->step;
     if (s->what) {
-        recording_row(recording, recording->add_step, "uwtuuu", s->time_ns, s->node, s->what,
-                      s->count, s->timeout_ns, s->latency_ns);
+        recording_row(recording, "insert into produced values (null, ?, ?, ?, ?, ?, ?)", "uwtuuu",
+                      s->time_ns, s->node, s->what, s->count, s->timeout_ns, s->latency_ns);
     }
     recording->step.what = NULL;
 }
@@ -57,15 +57,11 @@ static void note_ended(void *context, uint64_t now_ns, uint32_t node, enum sim_l
 
 static void note_lost(void *context, uint32_t node, uint64_t acked_ns, uint32_t count)
 {
-    struct recording *recording = context;
-    recording_row(recording, recording->add_loss, "wuw", node, acked_ns, count);
+    recording_row(context, "insert into lost_write values (?, ?, ?)", "wuw", node, acked_ns, count);
 }
 
 void recording_service_begin(struct recording *recording)
 {
-    recording->add_step =
-        recording_prepare(recording, "insert into produced values (null, ?, ?, ?, ?, ?, ?)");
-    recording->add_loss = recording_prepare(recording, "insert into lost_write values (?, ?, ?)");
     recording->load_sink = (struct sim_load_sink){.context = recording,
                                                   .begun = note_begun,
                                                   .ended = note_ended,
@@ -77,29 +73,27 @@ void recording_service_begin(struct recording *recording)
 static void add_backlog(struct recording *recording, const struct sim_world *world)
 {
     const struct sim_plan *plan = recording->plan;
-    sqlite3_stmt *add = recording_prepare(recording, "insert into backlog values (?, ?)");
     for (uint32_t w = 0; w < plan->workload_count; w++) {
         uint64_t due_ns;
         for (size_t i = 0; (due_ns = sim_inspect_backlog_ns(world, w, i)) != SIM_NEVER; i++) {
-            recording_row(recording, add, "tu", plan->workloads[w].name, due_ns);
+            recording_row(recording, "insert into backlog values (?, ?)", "tu",
+                          plan->workloads[w].name, due_ns);
         }
     }
-    sqlite3_finalize(add);
 }
 
 static void add_stored(struct recording *recording, const struct sim_world *world)
 {
-    sqlite3_stmt *add = recording_prepare(recording, "insert into stored values (?, ?, ?, ?)");
     for (uint32_t node = 0; node < recording->plan->node_count; node++) {
         struct sim_item item;
         for (size_t i = 0; sim_inspect_item(world, node, i, &item); i++) {
             for (uint64_t k = 0; k < item.count; k++) {
-                recording_row(recording, add, "wioi", node, (int64_t)item.key, item.list,
-                              (int64_t)(k + 1), (int64_t)item.words[k]);
+                recording_row(recording, "insert into stored values (?, ?, ?, ?)", "wioi", node,
+                              (int64_t)item.key, item.list, (int64_t)(k + 1),
+                              (int64_t)item.words[k]);
             }
         }
     }
-    sqlite3_finalize(add);
 }
 
 void recording_service_finish(struct recording *recording, const struct sim_world *world)

@@ -127,7 +127,7 @@ Test(recording_reading, lists_the_failed_seeds_of_a_sweep)
             seed + SEED, seed % 100 == 7 ? SIM_VIOLATED : SIM_HOLDS, seed == 9 ? SIGSEGV : 0);
         cr_assert_eq(recording_add_outcome(recording, &o), SIM_OK);
     }
-    cr_assert_eq(recording_finish_sweep(recording), SIM_OK);
+    cr_assert_eq(recording_finish(recording), SIM_OK);
     cr_assert_eq(recording_close(recording, error, sizeof error), SIM_OK, "%s", error);
 
     cr_expect_eq(number("select count(*) from runs where met"), 989);
