@@ -125,7 +125,7 @@ static bool write_file(const struct request *request, struct reading *reading)
     struct output output;
     char error[RECORDING_ERROR_MAX];
     if (!output_open(&output, request->out, OUTPUT_TEXT)) {
-        return errors_add("%s", output.error);
+        return false;
     }
     uint64_t left_out = 0;
     struct export_request what = request->what;
@@ -136,7 +136,7 @@ static bool write_file(const struct request *request, struct reading *reading)
         return false;
     }
     if (!output_finish(&output)) {
-        return errors_add("%s", output.error);
+        return false;
     }
     if (left_out > 0) {
         errors_note("left out %" PRIu64 " operations on other types of object", left_out);
@@ -267,7 +267,7 @@ static bool write_capture(struct request *request, const struct recorded *record
     struct runner runner = {0};
     uint64_t wall_ns;
     if (!output_open(&output, request->out, OUTPUT_TEXT)) {
-        return errors_add("%s", output.error);
+        return false;
     }
     struct capture capture = {.file = output.stream,
                               .plan = &recorded->scenario.plan,
@@ -282,10 +282,8 @@ static bool write_capture(struct request *request, const struct recorded *record
          errors_add("a pcap holds Kafka's messages, and the run sent none in that time"));
     if (!written) {
         output_discard(&output);
-    } else if (!output_finish(&output)) {
-        errors_add("%s", output.error);
-        written = false;
     }
+    written = written && output_finish(&output);
     capture_release(&capture);
     runner_release(&runner);
     return written;
@@ -338,7 +336,7 @@ static bool write_scenario(const struct request *request, struct reading *readin
         written = output_finish(&output);
     }
     cJSON_free(text);
-    return written || errors_add("%s", output.error);
+    return written;
 }
 
 int command_export(int argc, char **argv)

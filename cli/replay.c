@@ -228,23 +228,18 @@ int command_show(int argc, char **argv)
     }
     char error[RECORDING_ERROR_MAX];
     struct reading *reading = reading_open(words[0], error, sizeof error);
+    if (!reading) {
+        errors_add("%s", error);
+        return EXIT_INPUT;
+    }
     struct output output; /* `show` escapes and colours its text itself. */
-    enum sim_status status = SIM_EINVAL;
-    if (reading && !output_open(&output, "-", OUTPUT_TEXT)) {
-        errors_add("%s", output.error);
-        reading_close(reading);
-        return EXIT_INPUT;
-    }
-    if (reading) {
+    bool good = output_open(&output, "-", OUTPUT_TEXT);
+    if (good) {
         show_program = shell_program();
-        status = show(reading, words[1], output.stream, show_wants_colours(STDOUT_FILENO), error,
-                      sizeof error);
+        const enum sim_status status = show(reading, words[1], output.stream,
+                                            show_wants_colours(STDOUT_FILENO), error, sizeof error);
+        good = output_finish(&output) && (status == SIM_OK || errors_add("%s", error));
     }
-    const bool written = !reading || output_finish(&output);
     reading_close(reading);
-    if (status != SIM_OK || !written) {
-        errors_add("%s", status != SIM_OK ? error : output.error);
-        return EXIT_INPUT;
-    }
-    return EXIT_MET;
+    return good ? EXIT_MET : EXIT_INPUT;
 }

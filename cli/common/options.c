@@ -174,7 +174,7 @@ static bool check_outputs(const struct option_row *options, const char *const *w
         const enum output_kind kind =
             row->type == OPTION_RECORDING ? OUTPUT_RECORDING : OUTPUT_TEXT;
         if (file && !output_check(&output, file, kind)) {
-            return errors_add("%s", output.error);
+            return false;
         }
         if (file) {
             output_reserve_stdout(file);

@@ -42,7 +42,7 @@ bool recorder_open(struct recorder *recorder, const char *file, const struct sce
                                       .version = FALLACY_VERSION};
     *recorder = (struct recorder){.recording = NULL};
     if (!output_open(&recorder->output, file, OUTPUT_RECORDING)) {
-        return errors_add("%s", recorder->output.error);
+        return false;
     }
     recorder->recording = recording_create(recorder->output.partial, error, sizeof error);
     if (!recorder->recording) {
@@ -80,7 +80,7 @@ bool recorder_close(struct recorder *recorder, bool complete)
         output_leave(&recorder->output);
         return true;
     }
-    return output_finish(&recorder->output) || errors_add("%s", recorder->output.error);
+    return output_finish(&recorder->output);
 }
 
 void recorder_discard(struct recorder *recorder)

@@ -257,21 +257,12 @@ static void move_paths(cJSON *tree, const char *origin, const char *file)
 
 bool tree_save(const cJSON *tree, const char *origin, const char *file)
 {
-    struct output output;
     cJSON *copy = cJSON_Duplicate(tree, true);
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "$schema");
     move_paths(copy, origin, file);
     char *text = copy ? write_print(copy) : NULL;
     cJSON_Delete(copy);
-    if (!text) {
-        errors_no_memory();
-        return false;
-    }
-    bool good = output_open(&output, file, OUTPUT_TEXT);
-    if (good) {
-        (void)fputs(text, output.stream); /* An error stays with the stream. */
-        good = output_finish(&output);
-    }
+    const bool good = text ? output_write(file, text, strlen(text)) : errors_no_memory();
     free(text);
-    return good || errors_add("%s", output.error);
+    return good;
 }

@@ -91,7 +91,6 @@ static int merge_files(const char *const *words, size_t count, bool json)
     struct merge merge;
     char error[RECORDING_ERROR_MAX];
     if (!output_open(&output, words[0], OUTPUT_RECORDING)) {
-        errors_add("%s", output.error);
         return EXIT_INPUT;
     }
     (void)unlink(output.partial); /* SQLite creates the file. */
@@ -106,7 +105,6 @@ static int merge_files(const char *const *words, size_t count, bool json)
                     "programs, so it is not known whether all parts used the same ones");
     }
     if (!output_finish(&output)) {
-        errors_add("%s", output.error);
         return EXIT_INPUT;
     }
     return report(words[0], &merge, count - 1, json);

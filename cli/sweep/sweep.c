@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cli/sweep/tally.h"
+#include "reports/base/printer.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/runner.h"
 #include "sim/base/heap.h"
@@ -113,18 +114,6 @@ static void run_seed(const struct scenario *scenario, struct runner *runner, uin
     }
 }
 
-static bool send_outcome(int out, const struct sweep_outcome *outcome, size_t size_bytes)
-{
-    for (size_t sent = 0; sent < size_bytes;) {
-        const ssize_t n = write(out, (const char *)outcome + sent, size_bytes - sent);
-        if (n < 0 && errno != EINTR) {
-            return false;
-        }
-        sent += n > 0 ? (size_t)n : 0;
-    }
-    return true;
-}
-
 static void work(const struct sweep_request *request, struct board *board, uint32_t job, int out)
 {
     struct runner runner = {0};
@@ -143,7 +132,7 @@ static void work(const struct sweep_request *request, struct board *board, uint3
             _exit(3);
         }
         run_seed(request->scenario, &runner, request->first_seed + i, outcome);
-        if (!send_outcome(out, outcome, sweep_outcome_bytes(&request->scenario->plan))) {
+        if (!printer_write(out, outcome, sweep_outcome_bytes(&request->scenario->plan))) {
             _exit(3); /* The parent is gone. */
         }
         if (request->until_failure && !outcome->met) {

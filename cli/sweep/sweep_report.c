@@ -534,19 +534,14 @@ void sweep_report_suite(const struct sweep_report *report, void *out)
 bool sweep_report_junit(const struct sweep_report *report, const char *file)
 {
     struct output output;
-    bool written = output_open(&output, file, OUTPUT_TEXT);
-    if (written) {
-        fputs(SWEEP_JUNIT_BEGIN, output.stream);
-        sweep_report_suite(report, output.stream);
-        fputs(SWEEP_JUNIT_END, output.stream);
-        if (report->result->interrupted && output.partial) {
-            errors_note("the report of these seeds is in %s", output.partial);
-        }
-        written =
-            report->result->interrupted ? output_finish_partial(&output) : output_finish(&output);
+    if (!output_open(&output, file, OUTPUT_TEXT)) {
+        return false;
     }
-    if (!written) {
-        errors_add("%s", output.error);
+    fputs(SWEEP_JUNIT_BEGIN, output.stream);
+    sweep_report_suite(report, output.stream);
+    fputs(SWEEP_JUNIT_END, output.stream);
+    if (report->result->interrupted && output.partial) {
+        errors_note("the report of these seeds is in %s", output.partial);
     }
-    return written;
+    return report->result->interrupted ? output_finish_partial(&output) : output_finish(&output);
 }

@@ -187,7 +187,6 @@ static int run_suite(struct suite *suite)
     }
     if (tests->junit) {
         if (!output_open(&output, tests->junit, OUTPUT_TEXT)) {
-            errors_add("%s", output.error);
             return EXIT_INPUT;
         }
         suite->junit = output.stream;
@@ -198,7 +197,6 @@ static int run_suite(struct suite *suite)
     if (tests->junit) {
         (void)fputs(SWEEP_JUNIT_END, suite->junit);
         if (!(ran && !interrupted() ? output_finish(&output) : output_finish_partial(&output))) {
-            errors_add("%s", output.error);
             return EXIT_INPUT;
         }
     }

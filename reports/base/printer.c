@@ -45,15 +45,13 @@ static size_t print_byte(struct printer *printer, unsigned char byte, char *text
     return 1;
 }
 
-static bool write_whole(int fd, const char *text, size_t size)
+bool printer_write(int fd, const void *bytes, size_t size)
 {
+    const char *text = bytes;
     while (size > 0) {
         const ssize_t written = write(fd, text, size);
         if (written < 0 && errno == EINTR) {
             continue;
-        }
-        if (written < 0 && errno == EPIPE) {
-            return true; /* The reader, such as `head`, has closed the pipe: no error. */
         }
         if (written <= 0) {
             return false;
@@ -71,7 +69,9 @@ static ssize_t print(void *context, const char *bytes, size_t size)
     size_t used = 0;
     for (size_t i = 0; i < size; i++) {
         used += print_byte(printer, (unsigned char)bytes[i], text + used);
-        if ((used >= CHUNK_BYTES || i + 1 == size) && !write_whole(printer->fd, text, used)) {
+        /* It is no error if the reader, such as `head`, has closed the pipe. */
+        if ((used >= CHUNK_BYTES || i + 1 == size) && !printer_write(printer->fd, text, used) &&
+            errno != EPIPE) {
             return 0;
         }
         used = used >= CHUNK_BYTES ? 0 : used;

@@ -6,6 +6,7 @@
 #define SCENARIOS_PRINTER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdio.h>
 
 /* The first byte never occurs in UTF-8, so no title can contain a mark. */
@@ -18,5 +19,8 @@
 
 /* From now on stdout and stderr are checked. */
 void printer_start(void);
+
+/* Write all bytes to a descriptor, unchanged. False, with errno, if that fails. */
+bool printer_write(int fd, const void *bytes, size_t size);
 
 #endif

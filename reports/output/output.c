@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -10,20 +9,16 @@
 #include <unistd.h>
 
 #include "reports/base/errors.h"
+#include "reports/base/printer.h"
 #include "reports/output/output_internal.h"
 #include "reports/recording/recording.h"
 #include "scenarios/src/run/interrupt.h"
 
 enum { NAMES_TRIED = 1000 };
 
-__attribute__((format(printf, 2, 3))) static bool fail(struct output *output, const char *format,
-                                                       ...)
+static bool fail(const struct output *output, int error_number)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(output->error, sizeof output->error, format, arguments);
-    va_end(arguments);
-    return false;
+    return errors_add("%s: cannot be written: %s", output->name, strerror(error_number));
 }
 
 /* ---- Streams -------------------------------------------------------------------------------- */
@@ -32,18 +27,11 @@ __attribute__((format(printf, 2, 3))) static bool fail(struct output *output, co
 static ssize_t put(void *context, const char *bytes, size_t size_bytes)
 {
     struct output *output = context;
-    for (size_t done = 0; done < size_bytes;) {
-        const ssize_t written = write(output->descriptor, bytes + done, size_bytes - done);
-        if (written < 0 && errno == EPIPE) {
-            return (ssize_t)size_bytes; /* A reader such as `head` has closed the pipe: no error. */
-        }
-        if (written < 0 && errno != EINTR) {
-            output->problem = output->problem ? output->problem : errno;
-            return 0;
-        }
-        done += written > 0 ? (size_t)written : 0;
+    if (printer_write(output->descriptor, bytes, size_bytes) || errno == EPIPE) {
+        return (ssize_t)size_bytes; /* A reader such as `head` may close the pipe. */
     }
-    return (ssize_t)size_bytes;
+    output->problem = output->problem ? output->problem : errno;
+    return 0;
 }
 
 /* Begin to write to the descriptor, which is closed with the stream, or now if that fails. */
@@ -53,7 +41,7 @@ static bool begin_stream(struct output *output, int fd)
     output->stream =
         fd >= 0 ? fopencookie(output, "w", (cookie_io_functions_t){.write = put}) : NULL;
     if (!output->stream) {
-        (void)fail(output, "%s: cannot be written: %s", output->name, strerror(errno));
+        fail(output, errno);
         if (fd >= 0) {
             (void)close(fd);
         }
@@ -72,12 +60,6 @@ static int end_stream(struct output *output)
     return output->problem;
 }
 
-static bool open_stream(struct output *output, const char *name, int descriptor)
-{
-    return begin_stream(output, descriptor >= 0 ? fcntl(descriptor, F_DUPFD_CLOEXEC, 3)
-                                                : open(name, O_WRONLY | O_NOCTTY | O_CLOEXEC));
-}
-
 /* ---- Files ---------------------------------------------------------------------------------- */
 
 /* Fills output->file. */
@@ -85,23 +67,22 @@ static bool find_file(struct output *output, const char *name)
 {
     struct stat about;
     if (*name == '\0') {
-        return fail(output, "the name of the file to write is empty");
+        return errors_add("the name of the file to write is empty");
     }
     output->file = output_follow(name);
     if (!output->file) {
-        return fail(output, "%s: cannot be written: %s", name, strerror(errno));
+        return fail(output, errno);
     }
     if (stat(output->file, &about) != 0) {
-        return errno == ENOENT || fail(output, "%s: cannot be written: %s", name, strerror(errno));
+        return errno == ENOENT || fail(output, errno);
     }
     if (!S_ISREG(about.st_mode)) {
-        return fail(output, "%s: cannot be written: it is %s", name,
-                    S_ISDIR(about.st_mode) ? "a folder" : "not a regular file");
+        return errors_add("%s: cannot be written: it is %s", name,
+                          S_ISDIR(about.st_mode) ? "a folder" : "not a regular file");
     }
     /* Replacing a file needs no permission to write to it, but a missing permission is
      * respected. */
-    return access(output->file, W_OK) == 0 ||
-           fail(output, "%s: cannot be written: %s", name, strerror(errno));
+    return access(output->file, W_OK) == 0 || fail(output, errno);
 }
 
 /* ---- Files in use ---------------------------------------------------------------------------- */
@@ -160,11 +141,11 @@ static bool check_orphaned_log(struct output *output)
     }
     const bool orphaned = stat(log, &about) == 0 && about.st_size > 0;
     free(log);
-    return !orphaned || fail(output,
-                             "%s-wal is the write-ahead log of an earlier file, and would damage "
-                             "the new recording; "
-                             "move it beside that file, remove it, or choose another name",
-                             output->name);
+    return !orphaned ||
+           errors_add("%s-wal is the write-ahead log of an earlier file, and would damage "
+                      "the new recording; "
+                      "move it beside that file, remove it, or choose another name",
+                      output->name);
 }
 
 /* Find the file, unless the name leads to a stream, and check that it may be replaced. */
@@ -173,28 +154,29 @@ static bool find_target(struct output *output, const char *name, enum output_kin
 {
     *output = (struct output){.name = name, .kind = kind, .claim = -1};
     if (output_find_stream(name, descriptor)) {
-        return kind == OUTPUT_TEXT || fail(output,
-                                           "%s is not a regular file, and SQLite needs one. Record "
-                                           "into a file; `fallacy export` can write to a pipe",
-                                           name);
+        return kind == OUTPUT_TEXT ||
+               errors_add("%s is not a regular file, and SQLite needs one. Record "
+                          "into a file; `fallacy export` can write to a pipe",
+                          name);
     }
     if (!find_file(output, name)) {
         return false;
     }
     if (is_in_use(output->file)) {
-        return fail(output, "%s: another fallacy process is writing to it; choose another name",
-                    name);
+        return errors_add("%s: another fallacy process is writing to it; choose another name",
+                          name);
     }
     if (kind == OUTPUT_RECORDING) {
-        return recording_check_target(output->file, output->error, sizeof output->error) ==
-                   SIM_OK &&
-               check_orphaned_log(output);
+        char error[RECORDING_ERROR_MAX];
+        return recording_check_target(output->file, error, sizeof error) == SIM_OK
+                   ? check_orphaned_log(output)
+                   : errors_add("%s", error);
     }
     return !recording_exists(output->file) ||
-           fail(output,
-                "%s: this is a recording, and is not overwritten with other data; remove it or "
-                "choose another name",
-                name);
+           errors_add(
+               "%s: this is a recording, and is not overwritten with other data; remove it or "
+               "choose another name",
+               name);
 }
 
 bool output_check(struct output *output, const char *name, enum output_kind kind)
@@ -203,7 +185,7 @@ bool output_check(struct output *output, const char *name, enum output_kind kind
     bool good = find_target(output, name, kind, &descriptor);
     char *folder = good && output->file ? strdup(output->file) : NULL;
     if (folder && access(dirname(folder), W_OK) != 0) {
-        good = fail(output, "%s: cannot be written: %s", name, strerror(errno));
+        good = fail(output, errno);
     }
     free(folder);
     output_leave(output);
@@ -245,11 +227,12 @@ bool output_open(struct output *output, const char *name, enum output_kind kind)
         return false;
     }
     if (!output->file) {
-        return open_stream(output, name, descriptor);
+        return begin_stream(output, descriptor >= 0 ? fcntl(descriptor, F_DUPFD_CLOEXEC, 3)
+                                                    : open(name, O_WRONLY | O_NOCTTY | O_CLOEXEC));
     }
     const int fd = create_partial(output);
     if (fd < 0) {
-        (void)fail(output, "%s: cannot be written: %s", name, strerror(errno));
+        fail(output, errno);
         output_leave(output);
         return false;
     }
@@ -323,7 +306,7 @@ static bool finish(struct output *output, bool complete)
     int problem = output->stream ? end_stream(output) : 0;
     if (!problem && output->file && complete) {
         if (is_in_use(output->file)) { /* By another program that started after this one. */
-            (void)fail(output, "%s: another fallacy process is writing to it; the output is in %s",
+            errors_add("%s: another fallacy process is writing to it; the output is in %s",
                        output->name, output->partial);
             output_leave(output);
             return false;
@@ -334,7 +317,7 @@ static bool finish(struct output *output, bool complete)
         problem = take_name(output) ? 0 : errno;
     }
     if (problem) {
-        (void)fail(output, "%s: cannot be written: %s", output->name, strerror(problem));
+        fail(output, problem);
         output_discard(output);
         return false;
     }
@@ -355,9 +338,9 @@ bool output_finish_partial(struct output *output)
 bool output_write(const char *name, const void *bytes, size_t size_bytes)
 {
     struct output output;
-    const bool opened = output_open(&output, name, OUTPUT_TEXT);
-    if (opened) {
-        (void)fwrite(bytes, 1, size_bytes, output.stream); /* An error stays with the stream. */
+    if (!output_open(&output, name, OUTPUT_TEXT)) {
+        return false;
     }
-    return (opened && output_finish(&output)) || errors_add("%s", output.error);
+    (void)fwrite(bytes, 1, size_bytes, output.stream); /* An error stays with the stream. */
+    return output_finish(&output);
 }

@@ -13,15 +13,14 @@
  *
  * The other name is FILE.partial, or FILE.2.partial and so on if a stopped program has left that.
  * Two programs with the same name thus never write to the same file: the later one to finish
- * replaces what the earlier one wrote. A file that another program is writing to is refused. */
+ * replaces what the earlier one wrote. A file that another program is writing to is refused.
+ * A function that fails has reported an error of the command. */
 #ifndef SCENARIOS_OUTPUT_H
 #define SCENARIOS_OUTPUT_H
 
 #include <stdio.h>
 
 #include "sim/base/base.h"
-
-#define OUTPUT_ERROR_MAX 640
 
 enum output_kind { OUTPUT_TEXT, OUTPUT_RECORDING };
 
@@ -34,7 +33,6 @@ struct output {
     int descriptor; /* The stream's. */
     int problem;    /* errno of the first write that failed; 0: none did. */
     int claim;      /* Tells other programs that `partial` is in use; -1: none. */
-    char error[OUTPUT_ERROR_MAX]; /* Message with the name, set when a function returns false. */
 };
 
 /* Could the output be written now? Called before long work, whose result might otherwise be

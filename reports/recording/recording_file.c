@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "reports/base/printer.h"
+
 enum {
     HEADER_BYTES = 100, /* Of an SQLite file: https://www.sqlite.org/fileformat.html, 1.3 */
     APPLICATION_ID_AT = 68,
@@ -149,22 +151,6 @@ enum sim_status recording_open_file(struct recording *recording)
                              "pragma synchronous = off; begin exclusive; commit");
 }
 
-static bool write_all(int fd, const uint8_t *bytes, size_t size_bytes)
-{
-    while (size_bytes > 0) {
-        const ssize_t written = write(fd, bytes, size_bytes);
-        if (written < 0 && errno == EINTR) {
-            continue;
-        }
-        if (written <= 0) {
-            return false;
-        }
-        bytes += written;
-        size_bytes -= (size_t)written;
-    }
-    return true;
-}
-
 /* Replace FILE by FILE.partial. A plain rename over an existing file makes ext4 write the new file
  * to the disk at once, which takes longer than all other steps of a small recording. An exchange is
  * also atomic, and avoids that. */
@@ -206,7 +192,7 @@ enum sim_status recording_publish(struct recording *recording)
                               strerror(errno));
     }
     recording->partial_created = true;
-    const bool written = write_all(fd, bytes, (size_t)size);
+    const bool written = printer_write(fd, bytes, (size_t)size);
     const int write_errno = errno;
     const bool closed = close(fd) == 0;
     if (!written || !closed) {

@@ -65,7 +65,7 @@ bool page_html_open(struct page_html *html, const char *out, bool playground)
     }
     html->opened = output_open(&html->output, out, OUTPUT_TEXT);
     if (!html->opened) {
-        return errors_add("%s", html->output.error);
+        return false;
     }
     fwrite(html->page, 1, (size_t)(strstr(html->page, marker) - html->page), html->output.stream);
     html->manifest = cJSON_CreateObject();
@@ -173,9 +173,6 @@ bool page_html_close(struct page_html *html, bool complete)
     bool written = false;
     if (html->opened && complete && put_rest(html)) {
         written = output_finish(&html->output);
-        if (!written) {
-            errors_add("%s", html->output.error);
-        }
     } else if (html->opened) {
         output_discard(&html->output);
     }
