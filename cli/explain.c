@@ -251,7 +251,6 @@ static int explain_stored(const struct explain_request *request, struct recorded
                           const char *check, const struct sim_check_state *state)
 {
     struct scenario *scenario = &recorded->scenario;
-    char error[RECORDING_ERROR_MAX] = "out of memory for the events of the run";
     struct explain *explain = explain_new(&scenario->plan);
     const struct explain_line *lines;
     size_t count;
@@ -259,9 +258,9 @@ static int explain_stored(const struct explain_request *request, struct recorded
     if (explain) {
         explain_only(explain, check);
     }
-    if (!explain || !stored_trace_play(recorded->reading, &scenario->plan, explain_sink(explain),
-                                       error, sizeof error)) {
-        errors_add("%s", error);
+    if (!explain || !stored_trace_play(recorded->reading, &scenario->plan, explain_sink(explain))) {
+        errors_add("%s", explain ? reading_error(recorded->reading)
+                                 : "out of memory for the events of the run");
     } else if (explain_causes(explain, &lines, &count) != SIM_OK) {
         errors_in(request->file, 0,
                   "its trace lacks the violation of %s, or does not fit into memory", check);
@@ -284,9 +283,8 @@ static int explain_stored(const struct explain_request *request, struct recorded
 
 static int explain_unrepeated(const struct explain_request *request, struct recorded *recorded)
 {
-    char text[RECORDING_ERROR_MAX];
     const enum recording_level level = reading_level(recorded->reading);
-    sqlite3_stmt *row = reading_query(recorded->reading, violation_sql, text, sizeof text);
+    sqlite3_stmt *row = reading_query(recorded->reading, violation_sql);
     sqlite3_bind_text(row, 1, request->check, -1, SQLITE_STATIC);
     const int step = row ? sqlite3_step(row) : SQLITE_CORRUPT;
     const char *check = step == SQLITE_ROW ? (const char *)sqlite3_column_text(row, 0) : NULL;

@@ -123,15 +123,14 @@ static bool read_request(struct request *request, int argc, char **argv)
 static bool write_file(const struct request *request, struct reading *reading)
 {
     struct output output;
-    char error[RECORDING_ERROR_MAX];
     if (!output_open(&output, request->out, OUTPUT_TEXT)) {
         return false;
     }
     uint64_t left_out = 0;
     struct export_request what = request->what;
     what.left_out = &left_out;
-    if (export_write(reading, &what, output.stream, error, sizeof error) != SIM_OK) {
-        errors_in(request->out, 0, "%s", error);
+    if (export_write(reading, &what, output.stream) != SIM_OK) {
+        errors_in(request->out, 0, "%s", reading_error(reading));
         output_discard(&output);
         return false;
     }
@@ -242,14 +241,10 @@ static bool export_again(struct request *request)
     }
     (void)close(descriptor);
     struct recorded recorded;
-    char error[RECORDING_ERROR_MAX];
     struct reading *reading = NULL;
     bool written = false;
     if (recorded_open(&recorded, request->file) && record_again(request, &recorded, file)) {
-        reading = reading_open(file, error, sizeof error);
-        if (!reading) {
-            errors_add("%s", error);
-        }
+        reading = recorded_read(file);
         written = reading && write_file(request, reading);
     } else if (request->use_stored) {
         written = write_file(request, recorded.reading);
@@ -320,10 +315,9 @@ static char *scenario_text(const char *file, const struct reading_run *run, bool
 
 static bool write_scenario(const struct request *request, struct reading *reading)
 {
-    char error[RECORDING_ERROR_MAX];
-    const struct reading_run *run = reading_origin(reading, error, sizeof error);
+    const struct reading_run *run = reading_origin(reading);
     if (!run) {
-        return errors_add("%s", error);
+        return errors_add("%s", reading_error(reading));
     }
     char *text = scenario_text(request->file, run, !reading_is_sweep(reading));
     if (!text) {
@@ -356,10 +350,8 @@ int command_export(int argc, char **argv)
         recorded_close(&recorded);
         return written ? EXIT_MET : EXIT_INPUT;
     }
-    char error[RECORDING_ERROR_MAX];
-    struct reading *reading = reading_open(request.file, error, sizeof error);
+    struct reading *reading = recorded_read(request.file);
     if (!reading) {
-        errors_add("%s", error);
         return EXIT_INPUT;
     }
     /* A sweep contains only outcomes. */

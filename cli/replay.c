@@ -40,12 +40,10 @@ static void add_change(cJSON *changes, const char *check, const char *recorded,
 /* Verdicts are matched by name. A check that only the replay has counts if it fails. */
 static cJSON *changed_verdicts(struct reading *reading, const struct sim_world *world)
 {
-    char error[RECORDING_ERROR_MAX];
     const struct sim_plan *plan = sim_world_plan(world);
     cJSON *changes = cJSON_CreateArray();
     cJSON *recorded = cJSON_CreateObject();
-    sqlite3_stmt *rows =
-        reading_query(reading, "select \"check\", verdict from verdicts", error, sizeof error);
+    sqlite3_stmt *rows = reading_query(reading, "select \"check\", verdict from verdicts");
     while (rows && sqlite3_step(rows) == SQLITE_ROW) {
         (void)cJSON_AddStringToObject(recorded, (const char *)sqlite3_column_text(rows, 0),
                                       (const char *)sqlite3_column_text(rows, 1));
@@ -159,15 +157,13 @@ static int report_replay(const struct reading *reading, const struct reading_run
 static int replay_scenario(struct reading *reading, const struct reading_run *run,
                            const struct scenario *scenario, bool json)
 {
-    char error[RECORDING_ERROR_MAX];
     struct runner runner = {0};
-    struct compare *compare = compare_new(reading, error, sizeof error);
+    struct compare *compare = compare_new(reading);
     int code = EXIT_INPUT;
     struct sim_world *world;
     struct replayed r = {0};
     if (!compare) {
-        errors_add("%s", error);
-        compare_free(compare);
+        errors_add("%s", reading_error(reading));
         return EXIT_INPUT;
     }
     const bool made = runner_init_watched(&runner, &scenario->plan);
@@ -226,19 +222,18 @@ int command_show(int argc, char **argv)
     if (!options_read(options, argc, argv, words, 1, 2)) {
         return EXIT_INPUT;
     }
-    char error[RECORDING_ERROR_MAX];
-    struct reading *reading = reading_open(words[0], error, sizeof error);
+    struct reading *reading = recorded_read(words[0]);
     if (!reading) {
-        errors_add("%s", error);
         return EXIT_INPUT;
     }
     struct output output; /* `show` escapes and colours its text itself. */
     bool good = output_open(&output, "-", OUTPUT_TEXT);
     if (good) {
         show_program = shell_program();
-        const enum sim_status status = show(reading, words[1], output.stream,
-                                            show_wants_colours(STDOUT_FILENO), error, sizeof error);
-        good = output_finish(&output) && (status == SIM_OK || errors_add("%s", error));
+        const enum sim_status status =
+            show(reading, words[1], output.stream, show_wants_colours(STDOUT_FILENO));
+        good = output_finish(&output) &&
+               (status == SIM_OK || errors_add("%s", reading_error(reading)));
     }
     reading_close(reading);
     return good ? EXIT_MET : EXIT_INPUT;

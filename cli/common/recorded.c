@@ -93,16 +93,25 @@ void recorded_note_present_files(const struct scenario *scenario, const struct r
     }
 }
 
+struct reading *recorded_read(const char *file)
+{
+    char error[RECORDING_ERROR_MAX];
+    struct reading *reading = reading_open(file, error, sizeof error);
+    if (!reading) {
+        errors_add("%s", error);
+    }
+    return reading;
+}
+
 static bool open_file(struct recorded *recorded, const char *file, bool sweep)
 {
-    *recorded = (struct recorded){.reading = NULL};
-    char error[RECORDING_ERROR_MAX];
-    recorded->reading = reading_open(file, error, sizeof error);
-    recorded->run = recorded->reading ? (sweep ? reading_origin : reading_run)(recorded->reading,
-                                                                               error, sizeof error)
-                                      : NULL;
+    *recorded = (struct recorded){.reading = recorded_read(file)};
+    if (!recorded->reading) {
+        return false;
+    }
+    recorded->run = (sweep ? reading_origin : reading_run)(recorded->reading);
     if (!recorded->run) {
-        return errors_add("%s", error);
+        return errors_add("%s", reading_error(recorded->reading));
     }
     const struct recording_run *run = &recorded->run->run;
     if (!demand_plugins(file, run)) {

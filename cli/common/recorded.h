@@ -12,6 +12,8 @@ struct recorded {
     struct scenario scenario;      /* As the recording holds it, with its --set. */
 };
 
+/* Only open the file; NULL after an error. */
+SIM_NODISCARD struct reading *recorded_read(const char *file);
 /* Open `file`, which must hold one run, and load its scenario. Close it in either case. */
 SIM_NODISCARD bool recorded_open(struct recorded *recorded, const char *file);
 /* The same for a file that may hold a sweep. */

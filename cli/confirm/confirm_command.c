@@ -140,12 +140,9 @@ static void judge_shrunk(const struct confirm_words *w, const struct confirm_req
 static void read_failure(struct reading *reading, const char *seed, const char *check,
                          struct failure *failure)
 {
-    char error[RECORDING_ERROR_MAX];
     sqlite3_stmt *s = reading_query(
-        reading,
-        "select \"check\", at_ns, event, verdict, detail from verdicts where event is "
-        "not null and (?1 is null or seed = ?1) order by met, event",
-        error, sizeof error);
+        reading, "select \"check\", at_ns, event, verdict, detail from verdicts where event is "
+                 "not null and (?1 is null or seed = ?1) order by met, event");
     (void)sqlite3_bind_text(s, 1, seed, -1, SQLITE_STATIC);
     while (s && !failure->recorded && sqlite3_step(s) == SQLITE_ROW) {
         const char *name = (const char *)sqlite3_column_text(s, 0);
@@ -484,12 +481,9 @@ static int confirm_recorded(const struct confirm_words *w, const struct recorded
 /* Confirm the seeds that violate a check, in order, up to the first that is not fixed. */
 static int confirm_sweep(const struct confirm_words *w, const struct recorded *recorded)
 {
-    char error[RECORDING_ERROR_MAX];
-    sqlite3_stmt *s =
-        reading_query(recorded->reading,
-                      "select distinct seed from verdicts where event is not null "
-                      "and (?1 is null or \"check\" = ?1) order by length(seed), seed",
-                      error, sizeof error);
+    sqlite3_stmt *s = reading_query(
+        recorded->reading, "select distinct seed from verdicts where event is not null "
+                           "and (?1 is null or \"check\" = ?1) order by length(seed), seed");
     (void)sqlite3_bind_text(s, 1, w->check, -1, SQLITE_STATIC);
     uint64_t count = 0;
     int code = EXIT_MET;

@@ -147,8 +147,7 @@ static bool add_recorded_run(struct report *report, const char *file)
 /* The reader of a study can open its runs if the page's simulator can run its scenario. */
 static void offer_runs(struct report *report, cJSON *entry, struct reading *reading)
 {
-    char error[RECORDING_ERROR_MAX];
-    const struct reading_run *origin = reading_origin(reading, error, sizeof error);
+    const struct reading_run *origin = reading_origin(reading);
     struct scenario scenario = {0};
     if (origin && recorded_parse(&scenario, reading_file(reading), &origin->run)) {
         page_embed_live(&report->html, entry, &scenario);
@@ -181,10 +180,9 @@ static bool add_file(struct report *report, const char *file)
     if (options_is_scenario(file)) {
         return add_scenario(report, file);
     }
-    char error[RECORDING_ERROR_MAX];
-    struct reading *reading = reading_open(file, error, sizeof error);
+    struct reading *reading = recorded_read(file);
     if (!reading) {
-        return errors_add("%s", error);
+        return false;
     }
     const bool done =
         reading_is_sweep(reading) ? add_study(report, reading) : add_recorded_run(report, file);

@@ -89,14 +89,12 @@ static int merge_files(const char *const *words, size_t count, bool json)
 {
     struct output output;
     struct merge merge;
-    char error[RECORDING_ERROR_MAX];
     if (!output_open(&output, words[0], OUTPUT_RECORDING)) {
         return EXIT_INPUT;
     }
     (void)unlink(output.partial); /* SQLite creates the file. */
-    if (merge_parts(&merge, output.partial, words + 1, count - 1, error, sizeof error) != SIM_OK ||
-        !merge_may_replace(output.partial, words[0], error, sizeof error)) {
-        errors_add("%s", error);
+    if (!merge_parts(&merge, output.partial, words + 1, count - 1) ||
+        !merge_may_replace(output.partial, words[0])) {
         output_discard(&output);
         return EXIT_INPUT;
     }

@@ -102,21 +102,15 @@ static void read_outcome(const struct scenario *scenario, sqlite3_stmt *measure,
 
 bool tally_add_recorded(struct tally *tally, struct reading *reading)
 {
-    char error[RECORDING_ERROR_MAX];
     struct sweep_outcome *outcome = calloc(1, sweep_outcome_bytes(&tally->scenario->plan));
     sqlite3_stmt *rows = reading_query(
-        reading, "select seed, vector is null from run left join measured using (seed)", error,
-        sizeof error);
+        reading, "select seed, vector is null from run left join measured using (seed)");
     sqlite3_stmt *measure =
-        reading_query(reading,
-                      "select json_extract(vector, '$[' || id || ']') from measured, name "
-                      "where seed = ?1 and what = 'metric' and owner = 0 and text = ?2",
-                      error, sizeof error);
+        reading_query(reading, "select json_extract(vector, '$[' || id || ']') from measured, name "
+                               "where seed = ?1 and what = 'metric' and owner = 0 and text = ?2");
     sqlite3_stmt *verdict = reading_query(
-        reading,
-        "select verdict_id from verdict cross join name on what = 'check' and owner = 0 "
-        "and id = check_id where seed = ?1 and text = ?2",
-        error, sizeof error);
+        reading, "select verdict_id from verdict cross join name on what = 'check' and owner = 0 "
+                 "and id = check_id where seed = ?1 and text = ?2");
     int step = SQLITE_ERROR;
     while (outcome && rows && measure && verdict && (step = sqlite3_step(rows)) == SQLITE_ROW &&
            tally->count < tally->seeds) {

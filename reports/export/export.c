@@ -2,7 +2,6 @@
 #include "reports/export/export_internal.h"
 
 #include <errno.h>
-#include <stdarg.h>
 
 static const struct {
     const char *name;
@@ -58,20 +57,6 @@ enum recording_level export_level(const struct export_request *request)
                                          : formats[request->format].level;
 }
 
-enum sim_status export_fail(struct export *x, enum sim_status status, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(x->error, x->error_bytes, format, arguments);
-    va_end(arguments);
-    return status;
-}
-
-sqlite3_stmt *export_query(struct export *x, const char *sql)
-{
-    return reading_query(x->reading, sql, x->error, x->error_bytes);
-}
-
 bool export_row(sqlite3_stmt *statement)
 {
     return sqlite3_step(statement) == SQLITE_ROW;
@@ -83,22 +68,19 @@ enum sim_status export_done(struct export *x, sqlite3_stmt *statement)
     if (sqlite3_finalize(statement) == SQLITE_OK) {
         return SIM_OK;
     }
-    return export_fail(x, SIM_EINVAL, "%s is damaged: %s", reading_file(x->reading),
-                       sqlite3_errmsg(db));
+    return reading_fail(x->reading, "%s is damaged: %s", reading_file(x->reading),
+                        sqlite3_errmsg(db));
 }
 
 enum sim_status export_write(struct reading *reading, const struct export_request *request,
-                             FILE *out, char *error, size_t error_bytes)
+                             FILE *out)
 {
-    struct export x = {.reading = reading,
-                       .request = request,
-                       .out = out,
-                       .error = error,
-                       .error_bytes = error_bytes};
+    struct export x = {.reading = reading, .request = request, .out = out};
     assert(formats[request->format].write);
     const enum sim_status status = formats[request->format].write(&x);
     if (status == SIM_OK && (fflush(out) != 0 || ferror(out))) {
-        return export_fail(&x, SIM_EIO, "cannot write: %s", strerror(errno));
+        reading_fail(reading, "cannot write: %s", strerror(errno));
+        return SIM_EIO;
     }
     return status;
 }

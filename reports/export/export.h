@@ -62,10 +62,9 @@ struct export_request {
 /* The lowest level of a recording that contains the requested data. */
 enum recording_level export_level(const struct export_request *request);
 
-/* Write it all to `out`. Errors, with a sentence in `error`: SIM_EINVAL, the recording does not
- * contain it; SIM_EIO, `out` cannot be written; SIM_ENOMEM. */
+/* Write it all to `out`. Errors, with a sentence in reading_error(): SIM_EINVAL, the recording does
+ * not contain it, or it does not fit into memory; SIM_EIO, `out` cannot be written. */
 SIM_NODISCARD enum sim_status export_write(struct reading *reading,
-                                           const struct export_request *request, FILE *out,
-                                           char *error, size_t error_bytes);
+                                           const struct export_request *request, FILE *out);
 
 #endif

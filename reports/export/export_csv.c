@@ -24,8 +24,9 @@ enum recording_level export_csv_level(const char *view)
  * long as the statement, which is not finalised. */
 static const char *find_view(struct export *x, sqlite3_stmt **statement)
 {
-    *statement = export_query(x, "select printf('select * from \"%w\"', name) from sqlite_schema "
-                                 "where type in ('table', 'view') and name = ?");
+    *statement =
+        reading_query(x->reading, "select printf('select * from \"%w\"', name) from sqlite_schema "
+                                  "where type in ('table', 'view') and name = ?");
     if (!*statement) {
         return NULL;
     }
@@ -33,24 +34,25 @@ static const char *find_view(struct export *x, sqlite3_stmt **statement)
     if (export_row(*statement)) {
         return (const char *)sqlite3_column_text(*statement, 0);
     }
-    (void)export_fail(x, SIM_EINVAL,
-                      "%s has no table or view \"%s\"; among others it has operations, events, "
-                      "messages, facts, faults, verdicts and metrics",
-                      reading_file(x->reading), x->request->view);
+    (void)reading_fail(x->reading,
+                       "%s has no table or view \"%s\"; among others it has operations, events, "
+                       "messages, facts, faults, verdicts and metrics",
+                       reading_file(x->reading), x->request->view);
     return NULL;
 }
 
 enum sim_status export_csv(struct export *x)
 {
     if (strcmp(x->request->view, "outage") == 0 && !reading_has_outages(x->reading)) {
-        return export_fail(x, SIM_EINVAL,
-                           "the release that made %s did not record outages; its view `operations` "
-                           "has the answers that clients got",
-                           reading_file(x->reading));
+        return reading_fail(
+            x->reading,
+            "the release that made %s did not record outages; its view `operations` "
+            "has the answers that clients got",
+            reading_file(x->reading));
     }
     sqlite3_stmt *found;
     const char *sql = find_view(x, &found);
-    sqlite3_stmt *rows = sql ? export_query(x, sql) : NULL;
+    sqlite3_stmt *rows = sql ? reading_query(x->reading, sql) : NULL;
     sqlite3_finalize(found);
     if (!rows) {
         return SIM_EINVAL;

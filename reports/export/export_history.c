@@ -54,7 +54,7 @@ static enum sim_status add_parts(struct export *x, struct export_history *h, sql
             .list = list ? strdup(list) : NULL,
         };
         if ((list && !part.list) || !add_part(h, &part)) {
-            return export_fail(x, SIM_ENOMEM, "out of memory");
+            return reading_fail(x->reading, "out of memory");
         }
     }
     return SIM_OK;
@@ -69,7 +69,7 @@ static enum sim_status add_operation(struct export *x, struct export_history *h,
     const uint32_t store = export_store(h, reading_text(row, 10, ""));
     if (store == UINT32_MAX ||
         !sim_heap_room(&h->operations, h->operation_count, sizeof *h->operations)) {
-        return export_fail(x, SIM_ENOMEM, "out of memory");
+        return reading_fail(x->reading, "out of memory");
     }
     struct export_operation *o = &h->operations[h->operation_count++];
     *o = (struct export_operation){
@@ -94,7 +94,7 @@ static enum sim_status add_operation(struct export *x, struct export_history *h,
             .expected = (uint64_t)sqlite3_column_int64(row, 8),
             .result = (uint64_t)sqlite3_column_int64(row, 9),
         };
-        status = add_part(h, &part) ? SIM_OK : export_fail(x, SIM_ENOMEM, "out of memory");
+        status = add_part(h, &part) ? SIM_OK : reading_fail(x->reading, "out of memory");
     }
     o->part_count = (uint32_t)(h->part_count - o->first_part);
     return status;
@@ -102,15 +102,16 @@ static enum sim_status add_operation(struct export *x, struct export_history *h,
 
 static enum sim_status read_all(struct export *x, struct export_history *h)
 {
-    sqlite3_stmt *parts =
-        export_query(x, "select operation, function_id, key, value, result, list from part "
-                        "order by operation, place");
+    sqlite3_stmt *parts = reading_query(
+        x->reading, "select operation, function_id, key, value, result, list from part "
+                    "order by operation, place");
     if (!parts) {
         return SIM_EINVAL;
     }
-    sqlite3_stmt *rows = export_query(
-        x, "select operation, session, function_id, outcome_id, invoke_ns, return_ns, key, value, "
-           "expected, result, asked from operation order by operation");
+    sqlite3_stmt *rows = reading_query(
+        x->reading,
+        "select operation, session, function_id, outcome_id, invoke_ns, return_ns, key, value, "
+        "expected, result, asked from operation order by operation");
     enum sim_status status = rows ? SIM_OK : SIM_EINVAL;
     bool more = export_row(parts);
     while (status == SIM_OK && export_row(rows)) {
@@ -174,15 +175,14 @@ static enum sim_status choose_model(struct export *x, struct export_history *h)
     char words[160];
     const uint32_t fitting = fitting_models(present, words, sizeof words, &h->model);
     if (h->part_count > 0 && fitting == 0) {
-        return export_fail(x, SIM_EINVAL,
-                           "%s holds only operations that are specific to its node kinds; export "
-                           "them with --format csv",
-                           file);
+        return reading_fail(x->reading,
+                            "%s holds only operations that are specific to its node kinds; export "
+                            "them with --format csv",
+                            file);
     }
     if (x->request->model == EXPORT_ANY_MODEL && fitting > 1) {
-        return export_fail(x, SIM_EINVAL,
-                           "%s holds operations on several types of object; choose %s", file,
-                           words);
+        return reading_fail(x->reading, "%s holds operations on several types of object; choose %s",
+                            file, words);
     }
     if (x->request->model != EXPORT_ANY_MODEL) {
         h->model = x->request->model;
@@ -190,17 +190,17 @@ static enum sim_status choose_model(struct export *x, struct export_history *h)
         h->model = EXPORT_REGISTER;
     }
     if (h->model == EXPORT_REGISTER && several) {
-        return export_fail(
-            x, SIM_EINVAL,
+        return reading_fail(
+            x->reading,
             "%s holds transactions, not register operations; choose --model rw-register", file);
     }
     if (x->request->format == EXPORT_ELLE && !export_is_txn(h->model)) {
-        return export_fail(x, SIM_EINVAL,
-                           "elle takes transactions over lists or registers; choose --format edn");
+        return reading_fail(x->reading,
+                            "elle takes transactions over lists or registers; choose --format edn");
     }
     if (x->request->one_key && export_is_txn(h->model)) {
-        return export_fail(x, SIM_EINVAL,
-                           "--key needs --model register, because a transaction has several keys");
+        return reading_fail(x->reading,
+                            "--key needs --model register, because a transaction has several keys");
     }
     return SIM_OK;
 }
@@ -314,14 +314,14 @@ static enum sim_status put_in_order(struct export *x, struct export_history *h)
         last = h->operations[i].session > last ? h->operations[i].session : last;
     }
     if (last >= SIM_NODES_MAX + h->all_count) {
-        return export_fail(x, SIM_EINVAL, "%s is damaged: there is no session %" PRIu32,
-                           reading_file(x->reading), last);
+        return reading_fail(x->reading, "%s is damaged: there is no session %" PRIu32,
+                            reading_file(x->reading), last);
     }
     struct session *sessions = calloc((size_t)last + 1, sizeof *sessions);
     h->entries = malloc((2 * h->operation_count + 1) * sizeof *h->entries);
     if (!sessions || !h->entries) {
         free(sessions);
-        return export_fail(x, SIM_ENOMEM, "out of memory");
+        return reading_fail(x->reading, "out of memory");
     }
     uint64_t process_count = 0;
     for (size_t i = 0; i < h->operation_count; i++) {
@@ -346,8 +346,8 @@ enum sim_status export_history_load(struct export *x, struct export_history *his
     count_left_out(x, history);
     keep_wanted(x, history);
     if (history->operation_count == 0) {
-        return export_fail(x, SIM_EINVAL, "%s holds no such client operations",
-                           reading_file(x->reading));
+        return reading_fail(x->reading, "%s holds no such client operations",
+                            reading_file(x->reading));
     }
     status = export_check_only_store(x, history);
     return status == SIM_OK ? put_in_order(x, history) : status;

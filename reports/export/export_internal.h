@@ -10,15 +10,8 @@ struct export
     struct reading *reading;
     const struct export_request *request;
     FILE *out; /* export_write() checks the stream for errors at the end. */
-    char *error;
-    size_t error_bytes;
 };
 
-/* Fills `error`; returns `status`. */
-enum sim_status export_fail(struct export *x, enum sim_status status, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-/* A statement on the recording; NULL, with `error` filled, if the recording lacks the data. */
-SIM_NODISCARD sqlite3_stmt *export_query(struct export *x, const char *sql);
 /* Step to the next row; false at the end, and after an error, which export_done() reports. */
 SIM_NODISCARD bool export_row(sqlite3_stmt *statement);
 /* Finalises it. SIM_EINVAL if it ended by an error: the file is damaged. */

@@ -294,7 +294,7 @@ static void put_tracks(struct drawing *d)
  * name, 5 description of the end, or NULL. */
 static enum sim_status put_spans(struct drawing *d, const char *category, const char *sql)
 {
-    sqlite3_stmt *rows = export_query(d->x, sql);
+    sqlite3_stmt *rows = reading_query(d->x->reading, sql);
     if (!rows) {
         return SIM_EINVAL;
     }
@@ -348,7 +348,7 @@ enum sim_status export_perfetto(struct export *x)
     enum sim_status status = export_trace_load(x, &d.trace);
     if (status == SIM_OK) {
         d.hosts = calloc(d.trace.node_count + 1, sizeof *d.hosts);
-        status = d.hosts ? SIM_OK : export_fail(x, SIM_ENOMEM, "out of memory");
+        status = d.hosts ? SIM_OK : reading_fail(x->reading, "out of memory");
     }
     for (size_t i = 0; status == SIM_OK && i < d.trace.node_count; i++) {
         d.hosts[i].slice_ns = SIM_NEVER;

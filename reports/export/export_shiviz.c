@@ -98,7 +98,7 @@ static enum sim_status put_all(struct export *x, struct clocks *c)
         }
         clock_of(c, r->node)[r->node]++;
         if (!keep(c, i)) {
-            return export_fail(x, SIM_ENOMEM, "out of memory");
+            return reading_fail(x->reading, "out of memory");
         }
         put_event(x, c, i);
     }
@@ -113,7 +113,7 @@ enum sim_status export_shiviz(struct export *x)
     if (status == SIM_OK) {
         c.now = calloc(trace.node_count * trace.node_count + 1, sizeof *c.now);
         c.sent = calloc(trace.event_count + 1, sizeof *c.sent);
-        status = c.now && c.sent ? SIM_OK : export_fail(x, SIM_ENOMEM, "out of memory");
+        status = c.now && c.sent ? SIM_OK : reading_fail(x->reading, "out of memory");
     }
     if (status == SIM_OK) {
         fprintf(x->out, "%s\n%s\n=== seed %" PRIu64 " ===\n", PARSER, DELIMITER,

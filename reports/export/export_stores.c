@@ -42,12 +42,12 @@ enum sim_status export_check_only_store(struct export *x, const struct export_hi
     for (size_t i = 0; x->request->one_key && i < h->operation_count; i++) {
         const char *store = export_store_of(h, &h->operations[i]);
         if (first && strcmp(first, store) != 0) {
-            return export_fail(x, SIM_EINVAL,
-                               "%s holds key %" PRIu64
-                               " of several stores; choose --key %s/%" PRIu64
-                               " or --key %s/%" PRIu64,
-                               reading_file(x->reading), x->request->key, first, x->request->key,
-                               store, x->request->key);
+            return reading_fail(x->reading,
+                                "%s holds key %" PRIu64
+                                " of several stores; choose --key %s/%" PRIu64
+                                " or --key %s/%" PRIu64,
+                                reading_file(x->reading), x->request->key, first, x->request->key,
+                                store, x->request->key);
         }
         first = store;
     }

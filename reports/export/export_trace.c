@@ -49,10 +49,10 @@ static void *read_rows(struct export *x, enum sim_status *status, const char *co
     char *array = limit >= 0 && (uint64_t)limit < SIZE_MAX / element_bytes - 1
                       ? calloc((size_t)limit + 1, element_bytes)
                       : NULL;
-    sqlite3_stmt *rows = array ? export_query(x, sql) : NULL;
+    sqlite3_stmt *rows = array ? reading_query(x->reading, sql) : NULL;
     if (!rows) {
         *status = array ? SIM_EINVAL
-                        : export_fail(x, SIM_ENOMEM, "out of memory for the events of the run");
+                        : reading_fail(x->reading, "out of memory for the events of the run");
         return array;
     }
     bool good = true;
@@ -60,7 +60,7 @@ static void *read_rows(struct export *x, enum sim_status *status, const char *co
         good = read(rows, array + (*count)++ * element_bytes);
     }
     const enum sim_status done = export_done(x, rows);
-    *status = good ? done : export_fail(x, SIM_ENOMEM, "out of memory");
+    *status = good ? done : reading_fail(x->reading, "out of memory");
     return array;
 }
 
@@ -92,7 +92,7 @@ static enum sim_status join(struct export *x, struct export_trace *t)
 {
     size_t *sends = join_sends(t->events, sizeof *t->events, t->event_count);
     if (!sends) {
-        return export_fail(x, SIM_ENOMEM, "out of memory for the events of the run");
+        return reading_fail(x->reading, "out of memory for the events of the run");
     }
     for (size_t i = 0; i < t->event_count; i++) {
         t->events[i].send = EXPORT_NONE;
@@ -118,8 +118,8 @@ static enum sim_status check_nodes(struct export *x, const struct export_trace *
         if ((r->node != SIM_NOBODY && r->node >= t->node_count) ||
             (message && (r->node >= t->node_count || r->peer >= t->node_count)) ||
             r->kind >= SIM_REC_KIND_COUNT) {
-            return export_fail(x, SIM_EINVAL, "%s is damaged: its event %llu is of no node",
-                               reading_file(x->reading), (unsigned long long)r->sequence);
+            return reading_fail(x->reading, "%s is damaged: its event %llu is of no node",
+                                reading_file(x->reading), (unsigned long long)r->sequence);
         }
     }
     return SIM_OK;

@@ -84,14 +84,15 @@ static void record(void *context, const struct sim_record *now)
     compare->now = *now;
 }
 
-struct compare *compare_new(struct reading *reading, char *error, size_t error_bytes)
+struct compare *compare_new(struct reading *reading)
 {
-    const struct reading_run *run = reading_run(reading, error, error_bytes);
-    struct compare *compare = run ? calloc(1, sizeof *compare) : NULL;
+    const struct reading_run *run = reading_run(reading);
+    if (!run) {
+        return NULL;
+    }
+    struct compare *compare = calloc(1, sizeof *compare);
     if (!compare) {
-        if (run) {
-            snprintf(error, error_bytes, "out of memory");
-        }
+        reading_fail(reading, "out of memory");
         return NULL;
     }
     compare->reading = reading;
@@ -101,7 +102,7 @@ struct compare *compare_new(struct reading *reading, char *error, size_t error_b
         return compare;
     }
     compare->sink.kinds = recording_level_kinds(reading_level(reading));
-    compare->events = reading_query(reading, READING_EVENTS, error, error_bytes);
+    compare->events = reading_query(reading, READING_EVENTS);
     if (!compare->events) {
         compare_free(compare);
         return NULL;

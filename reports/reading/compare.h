@@ -5,7 +5,7 @@
  * is compared as it happens. Without event rows, the checkpoints of the hash show the block of
  * 4,096 events in which the runs diverge.
  *
- *     compare = compare_new(reading, error, sizeof error);
+ *     compare = compare_new(reading);
  *     sim_world_new(&world, arena, plan, run->seed, compare_sink(compare));
  *     ... run ...
  *     same = compare_finish(compare, sim_world_hash(world), sim_world_events(world),
@@ -19,7 +19,7 @@
 struct compare;
 
 /* Borrows the reading. NULL on error (a sweep, an unreadable file), with a sentence. */
-SIM_NODISCARD struct compare *compare_new(struct reading *reading, char *error, size_t error_bytes);
+SIM_NODISCARD struct compare *compare_new(struct reading *reading);
 void compare_free(struct compare *compare);
 
 const struct sim_sink *compare_sink(struct compare *compare);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "reports/base/errors.h"
 #include "reports/reading/opening.h"
 #include "sim/base/text.h"
 
@@ -82,24 +83,22 @@ static sqlite3 *open_output(const char *file)
 }
 
 /* Either the part is damaged, or the output cannot be written. */
-static enum sim_status fail(struct reading *part, const char *file, char *error, size_t error_bytes)
+static bool fail(struct reading *part, const char *file)
 {
     sqlite3 *db = reading_database(part);
     if (sqlite3_errcode(db) == SQLITE_CORRUPT) {
-        opening_describe(db, reading_file(part), error, error_bytes);
-    } else {
-        snprintf(error, error_bytes, "cannot write %s from %s: %s", file, reading_file(part),
-                 sqlite3_errmsg(db));
+        return errors_add("%s is damaged: %s", reading_file(part), sqlite3_errmsg(db));
     }
-    return SIM_EIO;
+    return errors_add("cannot write %s from %s: %s", file, reading_file(part), sqlite3_errmsg(db));
 }
 
 /* Is the file a recording of a sweep? */
-static enum sim_status check_part(struct part *part, char *error, size_t error_bytes)
+static bool check_part(struct part *part)
 {
-    struct reading *reading = reading_open(part->file, error, error_bytes);
+    char error[RECORDING_ERROR_MAX];
+    struct reading *reading = reading_open(part->file, error, sizeof error);
     if (!reading) {
-        return SIM_EINVAL;
+        return errors_add("%s", error);
     }
     const bool lab = reading_number(reading, "select count(*) from cell", 0) > 0;
     const bool ranged = reading_number(reading, "select count(*) from sweep", 0) > 0;
@@ -112,10 +111,7 @@ static enum sim_status check_part(struct part *part, char *error, size_t error_b
             ? "is unfinished and does not record its range of seeds; `fallacy show` can read it"
             : NULL;
     reading_close(reading);
-    if (problem) {
-        snprintf(error, error_bytes, "%s %s", part->file, problem);
-    }
-    return problem ? SIM_EINVAL : SIM_OK;
+    return !problem || errors_add("%s %s", part->file, problem);
 }
 
 /* What differs between the part's sweep and the output's, for sqlite3_free(); NULL: nothing. */
@@ -141,7 +137,7 @@ static char *find_difference(sqlite3 *db)
 }
 
 /* Does the part belong to the sweep, and agree with the rows merged so far? */
-static enum sim_status compare_part(sqlite3 *db, const char *file, char *error, size_t error_bytes)
+static bool compare_part(sqlite3 *db, const char *file)
 {
     char *difference = find_difference(db);
     char *found = difference ? sqlite3_mprintf("%s belongs to a different sweep: %s differs", file,
@@ -149,39 +145,38 @@ static enum sim_status compare_part(sqlite3 *db, const char *file, char *error, 
                              : ask(db, conflict, file);
     const bool fits = !difference && !found;
     if (!fits) {
-        snprintf(error, error_bytes, "%s", found ? found : "out of memory");
+        errors_add("%s", found ? found : "out of memory");
     }
     sqlite3_free(found);
     sqlite3_free(difference);
-    return fits ? SIM_OK : SIM_EINVAL;
+    return fits;
 }
 
 /* Nothing is synced. The cache is small because rows come in order: a page that is full is not
  * needed again. */
-static enum sim_status add_part(struct reading *part, const char *file, char *error,
-                                size_t error_bytes)
+static bool add_part(struct reading *part, const char *file)
 {
     sqlite3 *db = reading_database(part);
     if (!execute_on(db,
                     "attach %Q as merged; pragma merged.journal_mode = off; "
                     "pragma merged.synchronous = off; pragma merged.cache_size = -8192",
                     file, "")) {
-        return fail(part, file, error, error_bytes);
+        return fail(part, file);
     }
-    const enum sim_status status = compare_part(db, reading_file(part), error, error_bytes);
-    if (status == SIM_OK &&
-        !opening_execute(db, "begin;"
-                             "delete from merged.run where seed in (select seed from main.run) "
-                             "and signal = 9;"
-                             "insert or ignore into merged.run select * from main.run;"
-                             "insert or ignore into merged.judged select * from main.judged;"
-                             "insert or ignore into merged.finding select * from main.finding;"
-                             "insert or ignore into merged.measured select * from main.measured;"
-                             "delete from merged.gap where text not in (select text from main.gap);"
-                             "commit")) {
-        return fail(part, file, error, error_bytes);
+    if (!compare_part(db, reading_file(part))) {
+        return false;
     }
-    return status;
+    return opening_execute(db,
+                           "begin;"
+                           "delete from merged.run where seed in (select seed from main.run) "
+                           "and signal = 9;"
+                           "insert or ignore into merged.run select * from main.run;"
+                           "insert or ignore into merged.judged select * from main.judged;"
+                           "insert or ignore into merged.finding select * from main.finding;"
+                           "insert or ignore into merged.measured select * from main.measured;"
+                           "delete from merged.gap where text not in (select text from main.gap);"
+                           "commit") ||
+           fail(part, file);
 }
 
 static uint64_t number(sqlite3 *db, const char *sql)
@@ -260,64 +255,50 @@ static int compare_seeds(const void *a, const void *b)
 
 /* Check the files, and sort them by seed: SQLite appends rows in the order of their keys in half
  * the time that it takes to insert them before others. */
-static enum sim_status sort_parts(struct part *parts, const char *const *files, size_t count,
-                                  char *error, size_t error_bytes)
+static bool sort_parts(struct part *parts, const char *const *files, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         parts[i] = (struct part){.file = files[i], .position = i};
-        const enum sim_status status = check_part(&parts[i], error, error_bytes);
-        if (status != SIM_OK) {
-            return status;
+        if (!check_part(&parts[i])) {
+            return false;
         }
     }
     qsort(parts, count, sizeof *parts, compare_seeds);
-    return SIM_OK;
+    return true;
 }
 
 /* The first part is copied whole. */
-static enum sim_status merge_sorted(struct merge *merge, const char *file, const struct part *parts,
-                                    size_t count, char *error, size_t error_bytes)
+static bool merge_part(const char *from, const char *file, bool first)
 {
-    enum sim_status status = SIM_OK;
-    for (size_t i = 0; i < count && status == SIM_OK; i++) {
-        struct reading *part = reading_open(parts[i].file, error, error_bytes);
-        if (!part) {
-            return SIM_EINVAL;
-        }
-        if (i > 0) {
-            status = add_part(part, file, error, error_bytes);
-        } else if (!execute_on(reading_database(part), "pragma synchronous = off; vacuum into %Q",
-                               file, "")) {
-            status = fail(part, file, error, error_bytes);
-        }
-        reading_close(part);
+    char error[RECORDING_ERROR_MAX];
+    struct reading *part = reading_open(from, error, sizeof error);
+    if (!part) {
+        return errors_add("%s", error);
     }
-    sqlite3 *db = status == SIM_OK ? open_output(file) : NULL;
-    if (db && opening_execute(db, "pragma journal_mode = off; pragma synchronous = off")) {
-        sum_up(db, merge);
-    } else if (status == SIM_OK) {
-        snprintf(error, error_bytes, "cannot write %s", file);
-        status = SIM_EIO;
-    }
-    sqlite3_close(db);
-    return status;
+    const char *copy = "pragma synchronous = off; vacuum into %Q";
+    const bool good = first ? execute_on(reading_database(part), copy, file, "") || fail(part, file)
+                            : add_part(part, file);
+    reading_close(part);
+    return good;
 }
 
-enum sim_status merge_parts(struct merge *merge, const char *file, const char *const *parts,
-                            size_t part_count, char *error, size_t error_bytes)
+bool merge_parts(struct merge *merge, const char *file, const char *const *parts, size_t part_count)
 {
     *merge = (struct merge){.seeds = 0};
     struct part *sorted = calloc(part_count, sizeof *sorted);
-    if (!sorted) {
-        snprintf(error, error_bytes, "out of memory");
-        return SIM_ENOMEM;
-    }
-    enum sim_status status = sort_parts(sorted, parts, part_count, error, error_bytes);
-    if (status == SIM_OK) {
-        status = merge_sorted(merge, file, sorted, part_count, error, error_bytes);
+    bool good = sorted ? sort_parts(sorted, parts, part_count) : errors_no_memory();
+    for (size_t i = 0; good && i < part_count; i++) {
+        good = merge_part(sorted[i].file, file, i == 0);
     }
     free(sorted);
-    return status;
+    sqlite3 *db = good ? open_output(file) : NULL;
+    if (db && opening_execute(db, "pragma journal_mode = off; pragma synchronous = off")) {
+        sum_up(db, merge);
+    } else if (good) {
+        good = errors_add("cannot write %s", file);
+    }
+    sqlite3_close(db);
+    return good;
 }
 
 bool merge_set_over_seeds(const char *file, const char *expected, const char *value, bool met)
@@ -331,7 +312,7 @@ bool merge_set_over_seeds(const char *file, const char *expected, const char *va
     return stored;
 }
 
-bool merge_may_replace(const char *merged, const char *older, char *error, size_t error_bytes)
+bool merge_may_replace(const char *merged, const char *older)
 {
     if (!recording_exists(older)) {
         return true;
@@ -349,13 +330,11 @@ bool merge_may_replace(const char *merged, const char *older, char *error, size_
             : -1;
     reading_close(reading);
     if (lost < 0) {
-        snprintf(error, error_bytes, "the first file is the output, and %s is not replaced: %s",
-                 older, problem);
+        errors_add("the first file is the output, and %s is not replaced: %s", older, problem);
     } else if (lost > 0) {
-        snprintf(error, error_bytes,
-                 "the first file is the output, and replacing %s would lose %" PRId64
-                 " run%s that no part has",
-                 older, lost, SIM_PLURAL(lost));
+        errors_add("the first file is the output, and replacing %s would lose %" PRId64
+                   " run%s that no part has",
+                   older, lost, SIM_PLURAL(lost));
     }
     return lost == 0;
 }

@@ -18,19 +18,16 @@ struct merge {
 
 /* Make `file`, which must not exist, from the parts: recordings of sweeps, of the same scenario,
  * sets, input files, seeds and program. A seed may be in several of them if its outcome is the
- * same. SIM_EINVAL, with a sentence in `error`, if they do not belong together or a seed has two
- * hashes; SIM_EIO, SIM_ENOMEM. */
-SIM_NODISCARD enum sim_status merge_parts(struct merge *merge, const char *file,
-                                          const char *const *parts, size_t part_count, char *error,
-                                          size_t error_bytes);
+ * same. False, after an error, if they do not belong together or a seed has two hashes. */
+SIM_NODISCARD bool merge_parts(struct merge *merge, const char *file, const char *const *parts,
+                               size_t part_count);
 
 /* Store the result of an expectation over all seeds. False if the file cannot be written. */
 SIM_NODISCARD bool merge_set_over_seeds(const char *file, const char *expected, const char *value,
                                         bool met);
 
-/* Does the merged file have every run of the older one, if that is a recording? False, with a
- * sentence in `error`, if not, or if the older one cannot be read. */
-SIM_NODISCARD bool merge_may_replace(const char *merged, const char *older, char *error,
-                                     size_t error_bytes);
+/* Does the merged file have every run of the older one, if that is a recording? False, after an
+ * error, if not, or if the older one cannot be read. */
+SIM_NODISCARD bool merge_may_replace(const char *merged, const char *older);
 
 #endif

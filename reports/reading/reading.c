@@ -6,12 +6,14 @@
 #include "reports/recording/schema.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 struct reading {
     sqlite3 *db;
     char *file;
+    char error[RECORDING_ERROR_MAX];
     int64_t format;
     bool damaged; /* reading_number() has met damage. */
     bool sweep;
@@ -20,24 +22,30 @@ struct reading {
     /* Filled by reading_run(). */
     bool loaded;
     struct reading_run run;
-    char *scenario_file;
-    char *scenario_text;
-    char *version;
-    char **sets;
-    struct recording_plugin *plugins;
-    struct scenario_input *inputs;
-    uint64_t *checkpoints;
 };
 
 /* ---- Errors ---------------------------------------------------------------------------------- */
 
-static void describe(struct reading *reading, char *error, size_t error_bytes)
+const char *reading_error(const struct reading *reading)
 {
-    opening_describe(reading->db, reading->file, error, error_bytes);
+    return reading->error;
 }
 
-sqlite3_stmt *reading_query(struct reading *reading, const char *sql, char *error,
-                            size_t error_bytes)
+enum sim_status reading_fail(struct reading *reading, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(reading->error, sizeof reading->error, format, arguments);
+    va_end(arguments);
+    return SIM_EINVAL;
+}
+
+static void describe(struct reading *reading)
+{
+    opening_describe(reading->db, reading->file, reading->error, sizeof reading->error);
+}
+
+sqlite3_stmt *reading_query(struct reading *reading, const char *sql)
 {
     sqlite3_stmt *statement = NULL;
     if (sqlite3_prepare_v2(reading->db, sql, -1, &statement, NULL) == SQLITE_OK) {
@@ -45,12 +53,13 @@ sqlite3_stmt *reading_query(struct reading *reading, const char *sql, char *erro
     }
     if ((sqlite3_errcode(reading->db) & 0xff) == SQLITE_ERROR &&
         strncmp(sqlite3_errmsg(reading->db), "no such table", 13) == 0) {
-        snprintf(error, error_bytes,
-                 "%s was recorded at level %s, which lacks this data (%s); run it again with "
-                 "--level trace",
-                 reading->file, recording_level_name(reading->level), sqlite3_errmsg(reading->db));
+        reading_fail(reading,
+                     "%s was recorded at level %s, which lacks this data (%s); run it again with "
+                     "--level trace",
+                     reading->file, recording_level_name(reading->level),
+                     sqlite3_errmsg(reading->db));
     } else {
-        describe(reading, error, error_bytes);
+        describe(reading);
     }
     return NULL;
 }
@@ -67,55 +76,53 @@ static bool pragma(struct reading *reading, const char *sql, int64_t *value)
 }
 
 /* The format is unknown, but all formats so far contain the program's version. */
-static void describe_version(struct reading *reading, int64_t format, char *error,
-                             size_t error_bytes)
+static void describe_version(struct reading *reading, int64_t format)
 {
     sqlite3_stmt *statement =
         opening_first_row(reading->db, "select program_version from recording");
     const char *program = statement ? reading_text(statement, 0, NULL) : NULL;
     const bool newer = format > RECORDING_VERSION;
-    snprintf(error, error_bytes,
-             "%s is a recording of format %" PRId64 ", made by %s version of this program%s%s, "
-             "%s",
-             reading->file, format, newer ? "a newer" : "an older", program ? ", " : "",
-             program ? program : "",
-             newer ? "and this version cannot read it; upgrade Fallacy"
-                   : "which was not a release; read it with the build that made it");
+    reading_fail(reading,
+                 "%s is a recording of format %" PRId64 ", made by %s version of this program%s%s, "
+                 "%s",
+                 reading->file, format, newer ? "a newer" : "an older", program ? ", " : "",
+                 program ? program : "",
+                 newer ? "and this version cannot read it; upgrade Fallacy"
+                       : "which was not a release; read it with the build that made it");
     sqlite3_finalize(statement);
 }
 
-static bool is_ours(struct reading *reading, char *error, size_t error_bytes)
+static bool is_ours(struct reading *reading)
 {
     int64_t id = 0;
     int64_t version = 0;
     if (!pragma(reading, "pragma application_id", &id) ||
         !pragma(reading, "pragma user_version", &version)) {
-        describe(reading, error, error_bytes);
+        describe(reading);
         return false;
     }
     if (id != RECORDING_APPLICATION_ID) {
-        snprintf(error, error_bytes, "%s is not a recording%s", reading->file,
-                 id ? ": it is the SQLite file of another program" : "");
+        reading_fail(reading, "%s is not a recording%s", reading->file,
+                     id ? ": it is the SQLite file of another program" : "");
         return false;
     }
     reading->format = version;
     if (migrate_knows(version)) {
         sqlite3 *old = reading->db;
-        reading->db = migrate(old, version, reading->file, error, error_bytes);
+        reading->db = migrate(old, version, reading->file, reading->error, sizeof reading->error);
         sqlite3_close(old);
         return reading->db != NULL;
     }
     if (version != RECORDING_VERSION) {
-        describe_version(reading, version, error, error_bytes);
+        describe_version(reading, version);
         return false;
     }
     return true;
 }
 
-static bool read_about(struct reading *reading, char *error, size_t error_bytes)
+static bool read_about(struct reading *reading)
 {
-    sqlite3_stmt *about =
-        reading_query(reading, "select purpose, level, state from recording", error, error_bytes);
+    sqlite3_stmt *about = reading_query(reading, "select purpose, level, state from recording");
     if (!about) {
         return false;
     }
@@ -127,9 +134,9 @@ static bool read_about(struct reading *reading, char *error, size_t error_bytes)
         reading->sweep = strcmp((const char *)sqlite3_column_text(about, 0), "sweep") == 0;
         reading->finished = strcmp((const char *)sqlite3_column_text(about, 2), "finished") == 0;
     } else if (got == SQLITE_ROW || got == SQLITE_DONE) {
-        snprintf(error, error_bytes, "%s is damaged: its description is missing", reading->file);
+        reading_fail(reading, "%s is damaged: its description is missing", reading->file);
     } else {
-        describe(reading, error, error_bytes);
+        describe(reading);
     }
     sqlite3_finalize(about);
     return whole;
@@ -159,9 +166,9 @@ struct reading *reading_open(const char *file, char *error, size_t error_bytes)
         free(reading);
         return NULL;
     }
-    reading->db = opening_connect(file, error, error_bytes);
-    if (!reading->db || !is_ours(reading, error, error_bytes) ||
-        !read_about(reading, error, error_bytes)) {
+    reading->db = opening_connect(file, reading->error, sizeof reading->error);
+    if (!reading->db || !is_ours(reading) || !read_about(reading)) {
+        snprintf(error, error_bytes, "%s", reading->error);
         reading_close(reading);
         return NULL;
     }
@@ -176,23 +183,24 @@ void reading_close(struct reading *reading)
     if (!reading) {
         return;
     }
-    for (size_t i = 0; i < reading->run.run.set_count; i++) {
-        free(reading->sets[i]);
+    const struct recording_run *run = &reading->run.run;
+    for (size_t i = 0; i < run->set_count; i++) {
+        free((void *)run->sets[i]);
     }
-    free(reading->sets);
-    for (size_t i = 0; i < reading->run.run.plugin_count; i++) {
-        free((char *)reading->plugins[i].file);
+    free((void *)run->sets);
+    for (size_t i = 0; i < run->plugin_count; i++) {
+        free((char *)run->plugins[i].file);
     }
-    free(reading->plugins);
-    for (size_t i = 0; i < reading->run.run.input_count; i++) {
-        free(reading->inputs[i].name);
-        free(reading->inputs[i].used);
+    free((void *)run->plugins);
+    for (size_t i = 0; i < run->input_count; i++) {
+        free(run->inputs[i].name);
+        free(run->inputs[i].used);
     }
-    free(reading->inputs);
-    free(reading->scenario_file);
-    free(reading->scenario_text);
-    free(reading->version);
-    free(reading->checkpoints);
+    free((void *)run->inputs);
+    free((void *)run->scenario_file);
+    free((void *)run->scenario_text);
+    free((void *)run->version);
+    free((void *)reading->run.checkpoints);
     sqlite3_close(reading->db);
     free(reading->file);
     free(reading);
@@ -256,29 +264,27 @@ static uint64_t column_hash(sqlite3_stmt *statement, int column)
 }
 
 /* Make the next row of a query current; false, with a sentence, if there is none. */
-static bool expect_row(struct reading *reading, sqlite3_stmt *statement, char *error,
-                       size_t error_bytes)
+static bool expect_row(struct reading *reading, sqlite3_stmt *statement)
 {
     const int got = sqlite3_step(statement);
     if (got == SQLITE_DONE) {
-        snprintf(error, error_bytes, "%s is damaged: its run is missing", reading->file);
+        reading_fail(reading, "%s is damaged: its run is missing", reading->file);
     } else if (got != SQLITE_ROW) {
-        describe(reading, error, error_bytes);
+        describe(reading);
     }
     return got == SQLITE_ROW;
 }
 
-static bool load_identity(struct reading *reading, char *error, size_t error_bytes)
+static bool load_identity(struct reading *reading)
 {
-    sqlite3_stmt *s = reading_query(reading,
-                                    "select scenario_file, scenario_text, program_version, "
-                                    "duration_ns from recording",
-                                    error, error_bytes);
-    const bool found = s && expect_row(reading, s, error, error_bytes);
+    sqlite3_stmt *s =
+        reading_query(reading, "select scenario_file, scenario_text, program_version, "
+                               "duration_ns from recording");
+    const bool found = s && expect_row(reading, s);
     if (found) {
-        reading->scenario_file = column_text(s, 0);
-        reading->scenario_text = column_text(s, 1);
-        reading->version = column_text(s, 2);
+        reading->run.run.scenario_file = column_text(s, 0);
+        reading->run.run.scenario_text = column_text(s, 1);
+        reading->run.run.version = column_text(s, 2);
         reading->run.duration_ns = (uint64_t)sqlite3_column_int64(s, 3);
     }
     sqlite3_finalize(s);
@@ -310,7 +316,7 @@ static void read_checkpoint(sqlite3_stmt *row, void *hash)
 }
 
 /* The tables that become arrays of the run. */
-static bool load_lists(struct reading *reading, char *error, size_t error_bytes)
+static bool load_lists(struct reading *reading)
 {
     struct recording_run *run = &reading->run.run;
     const struct {
@@ -320,20 +326,20 @@ static bool load_lists(struct reading *reading, char *error, size_t error_bytes)
         size_t element_bytes, *count;
     } lists[] = {
         {"select count(*) from scenario_set",
-         "select assignment from scenario_set order by position", read_set, &reading->sets,
-         sizeof *reading->sets, &run->set_count},
+         "select assignment from scenario_set order by position", read_set, &run->sets,
+         sizeof *run->sets, &run->set_count},
         {"select count(*) from plugin", "select file, digest from plugin", read_plugin,
-         &reading->plugins, sizeof *reading->plugins, &run->plugin_count},
+         &run->plugins, sizeof *run->plugins, &run->plugin_count},
         {"select count(*) from input", "select file, digest, used from input", read_input,
-         &reading->inputs, sizeof *reading->inputs, &run->input_count},
+         &run->inputs, sizeof *run->inputs, &run->input_count},
         {"select count(*) from checkpoint", "select hash from checkpoint order by event",
-         read_checkpoint, &reading->checkpoints, sizeof *reading->checkpoints,
+         read_checkpoint, &reading->run.checkpoints, sizeof *reading->run.checkpoints,
          &reading->run.checkpoint_count},
     };
     bool good = true;
     for (size_t i = 0; good && i < sizeof lists / sizeof *lists; i++) {
         const size_t limit = (size_t)reading_number(reading, lists[i].count_sql, 0);
-        sqlite3_stmt *rows = reading_query(reading, lists[i].sql, error, error_bytes);
+        sqlite3_stmt *rows = reading_query(reading, lists[i].sql);
         char *array = calloc(limit + 1, lists[i].element_bytes);
         memcpy(lists[i].array_pointer, &array, sizeof array);
         good = rows && array;
@@ -345,13 +351,11 @@ static bool load_lists(struct reading *reading, char *error, size_t error_bytes)
     return good;
 }
 
-static bool load_outcome(struct reading *reading, char *error, size_t error_bytes)
+static bool load_outcome(struct reading *reading)
 {
-    sqlite3_stmt *s = reading_query(reading,
-                                    "select seed, state, hash, event_count, simulated_ns, "
-                                    "wall_ns, met from run",
-                                    error, error_bytes);
-    const bool found = s && expect_row(reading, s, error, error_bytes);
+    sqlite3_stmt *s = reading_query(reading, "select seed, state, hash, event_count, simulated_ns, "
+                                             "wall_ns, met from run");
+    const bool found = s && expect_row(reading, s);
     if (found) {
         struct reading_run *run = &reading->run;
         run->seed = (uint64_t)sqlite3_column_int64(s, 0);
@@ -366,41 +370,33 @@ static bool load_outcome(struct reading *reading, char *error, size_t error_byte
     return found;
 }
 
-const struct reading_run *reading_run(struct reading *reading, char *error, size_t error_bytes)
+const struct reading_run *reading_run(struct reading *reading)
 {
     if (reading->sweep) {
-        snprintf(error, error_bytes,
-                 "%s holds a sweep, not a run; its view `failures` has a command that records each "
-                 "failing seed",
-                 reading->file);
+        reading_fail(
+            reading,
+            "%s holds a sweep, not a run; its view `failures` has a command that records each "
+            "failing seed",
+            reading->file);
         return NULL;
     }
-    return reading_origin(reading, error, error_bytes);
+    return reading_origin(reading);
 }
 
-const struct reading_run *reading_origin(struct reading *reading, char *error, size_t error_bytes)
+const struct reading_run *reading_origin(struct reading *reading)
 {
     if (!reading->loaded) {
-        if (!load_identity(reading, error, error_bytes) ||
-            (!reading->sweep && !load_outcome(reading, error, error_bytes)) ||
-            !load_lists(reading, error, error_bytes)) {
+        if (!load_identity(reading) || (!reading->sweep && !load_outcome(reading)) ||
+            !load_lists(reading)) {
             return NULL;
         }
         if (reading->damaged) {
-            snprintf(error, error_bytes, "%s is damaged", reading->file);
+            reading_fail(reading, "%s is damaged", reading->file);
             return NULL;
         }
         reading->loaded = true;
-        reading->run.checkpoints = reading->checkpoints;
-        struct recording_run *run = &reading->run.run;
-        run->scenario_file = reading->scenario_file;
-        run->scenario_text = reading->scenario_text;
-        run->version = reading->version;
-        run->sets = (const char *const *)reading->sets;
-        run->plugins = reading->plugins;
-        run->inputs = reading->inputs;
-        run->seed = reading->run.seed;
-        run->level = reading->level;
+        reading->run.run.seed = reading->run.seed;
+        reading->run.run.level = reading->level;
     }
     return &reading->run;
 }

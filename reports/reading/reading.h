@@ -16,6 +16,11 @@ struct reading; /* An open recording. */
 SIM_NODISCARD struct reading *reading_open(const char *file, char *error, size_t error_bytes);
 void reading_close(struct reading *reading);
 
+/* The sentence for the last error. reading_fail() sets it, and returns SIM_EINVAL. */
+const char *reading_error(const struct reading *reading);
+enum sim_status reading_fail(struct reading *reading, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
 /* Properties of the file; texts are valid as long as the reading. */
 const char *reading_file(const struct reading *reading);
 bool reading_has_outages(const struct reading *reading); /* Format 2 has none. */
@@ -37,18 +42,16 @@ struct reading_run {
     const uint64_t *checkpoints; /* Of the hash, after events 4096, 8192, ... */
     size_t checkpoint_count;
 };
-/* The only run of a file; NULL, with a sentence in `error`, for a sweep. Owned by the reading. */
-SIM_NODISCARD const struct reading_run *reading_run(struct reading *reading, char *error,
-                                                    size_t error_bytes);
+/* The only run of a file; NULL, with a sentence in reading_error(), for a sweep. Owned by the
+ * reading. */
+SIM_NODISCARD const struct reading_run *reading_run(struct reading *reading);
 
 /* The same of a run or a sweep; of a sweep only the member `run` is set. */
-SIM_NODISCARD const struct reading_run *reading_origin(struct reading *reading, char *error,
-                                                       size_t error_bytes);
+SIM_NODISCARD const struct reading_run *reading_origin(struct reading *reading);
 
 /* A statement on the recording's tables and views, for the caller to step and finalise. NULL
- * if the file is damaged or has no such table, with a sentence in `error`. */
-SIM_NODISCARD sqlite3_stmt *reading_query(struct reading *reading, const char *sql, char *error,
-                                          size_t error_bytes);
+ * if the file is damaged or has no such table, with a sentence in reading_error(). */
+SIM_NODISCARD sqlite3_stmt *reading_query(struct reading *reading, const char *sql);
 /* The first column of the first row, or `otherwise` if there is none or it is NULL. */
 int64_t reading_number(struct reading *reading, const char *sql, int64_t otherwise);
 /* Has reading_number() answered `otherwise` because the file is damaged? */

@@ -24,19 +24,18 @@ static const char *const mark_colours[] = {"", "\033[31m", "\033[33m", "\033[32m
 struct topic {
     const char *name;
     enum recording_level level; /* The lowest that contains it. */
-    bool of_sweeps;             /* A sweep contains it, too. */
     const char *sql;
     const char *sentence; /* Printed before the table; may be NULL. */
 };
 
 static const struct topic topics[] = {
-    {"timeline", RECORDING_HISTORY, false,
+    {"timeline", RECORDING_HISTORY,
      "select " SECONDS(
          "time_ns") " as seconds, coalesce(node, '') as node, what, case "
                     "when what like 'VIOLATES%' then 1 when what like 'fault%' or what = 'crashes' "
                     "then 2 "
                     "when what like 'role leader%' then 3 else 0 end as mark from timeline"},
-    {"ops", RECORDING_HISTORY, false,
+    {"ops", RECORDING_HISTORY,
      "select " SECONDS(
          "invoke_ns") " as seconds, operation as op, client || coalesce(' for ' || cause, '') as "
                       "client, "
@@ -51,7 +50,7 @@ static const struct topic topics[] = {
                                         "server, attempts, case outcome when 'fail' then 1 when "
                                         "'ok' then 0 else 2 end as mark "
                                         "from operations order by operation"},
-    {"messages", RECORDING_TRACE, false,
+    {"messages", RECORDING_TRACE,
      "select " SECONDS("sent_ns") " as seconds, sender, receiver, message, size_bytes as bytes, "
                                   "fate || coalesce(': ' || drop_reason, '') as fate, "
                                   "case when delay_ns is not null then " MILLISECONDS(
@@ -60,12 +59,12 @@ static const struct topic topics[] = {
                                                   "'lost' then 1 when 'dropped' then 1 "
                                                   "when 'in flight' then 0 else 2 * (flags is not "
                                                   "null) end as mark from messages"},
-    {"facts", RECORDING_HISTORY, false,
+    {"facts", RECORDING_HISTORY,
      "select " SECONDS(
          "time_ns") " as seconds, node, fact, value, before, "
                     "case when fact = 'role' and value = 'leader' then 3 else 0 end as mark "
                     "from facts order by sequence"},
-    {"faults", RECORDING_HISTORY, false,
+    {"faults", RECORDING_HISTORY,
      "select " SECONDS("from_ns") " as seconds, case when until_ns is null then '' else " SECONDS(
          "until_ns") " end as until, kind, coalesce(node, '') as node, "
                      "coalesce(peer, '') as peer, coalesce(shape, '') as shape, coalesce(targets, "
@@ -74,13 +73,13 @@ static const struct topic topics[] = {
                      "case drawn when 1 then 'random' when 0 then 'scenario' else 'healing' end as "
                      "source from faults "
                      "order by sequence"},
-    {"metrics", RECORDING_OUTCOME, true, "select seed, metric, value from metrics"},
-    {"measures", RECORDING_OUTCOME, true,
+    {"metrics", RECORDING_OUTCOME, "select seed, metric, value from metrics"},
+    {"measures", RECORDING_OUTCOME,
      "select plain_name(metric) as measure, seeds, in_unit(metric, least) as least, "
      "in_unit(metric, median) as median, in_unit(metric, p90) as p90, "
      "in_unit(metric, p99) as p99, in_unit(metric, most) as most from measures",
      "The distribution of each measure over the seeds. Measures that are always 0 are omitted."},
-    {"cells", RECORDING_OUTCOME, true,
+    {"cells", RECORDING_OUTCOME,
      "with ranked as (select settings, cell, metric, value, "
      "count(*) over (partition by cell, metric) as seeds, "
      "max(value) over (partition by metric) as most, "
@@ -89,16 +88,16 @@ static const struct topic topics[] = {
      "from ranked where place = (seeds + 1) / 2 and most > 0 order by metric, cell",
      "The median of each measure for each combination of settings. Measures that are always 0 are "
      "omitted."},
-    {"causes", RECORDING_OUTCOME, true,
+    {"causes", RECORDING_OUTCOME,
      "select coalesce(\"check\", '') as \"check\", coalesce(verdict, 'crashed') as verdict, "
      "failures, coalesce(before_any_fault, '') as before_any_fault, "
      "coalesce(first_seed, '') as first_seed, example, 1 as mark from causes",
      "Failures by check. Look first at failures that occurred before any fault."},
-    {"slowest", RECORDING_OUTCOME, true,
+    {"slowest", RECORDING_OUTCOME,
      "select seed, event_count as events, " SECONDS("simulated_ns") " as seconds from slowest "
                                                                     "limit 20",
      "The seeds with the most events, which take the longest to simulate."},
-    {"rare", RECORDING_OUTCOME, true,
+    {"rare", RECORDING_OUTCOME,
      "select plain_name(metric) as measure, in_unit(metric, more_than) as more_than, "
      "failures_above || ' of ' || seeds_above as failures_then, "
      "failures_else || ' of ' || seeds_else as failures_else, "
@@ -107,6 +106,7 @@ static const struct topic topics[] = {
      "limit 20",
      "Conditions that make a failure more than twice as likely. Faults come first; any other "
      "measure may be a cause or an effect."},
+    {NULL},
 };
 
 const char *const show_topics[] = {"timeline", "ops",   "messages", "facts",   "faults", "metrics",
@@ -138,8 +138,8 @@ struct table {
     bool marked;
     size_t widths[COLUMNS_MAX];
     bool right[COLUMNS_MAX]; /* Numbers. */
-    char **cells;            /* MEASURED_ROWS x column_count */
-    enum mark *marks;
+    char *cells[MEASURED_ROWS][COLUMNS_MAX];
+    enum mark marks[MEASURED_ROWS];
     size_t row_count;
     size_t owed; /* Pending blanks. */
 };
@@ -189,15 +189,12 @@ static void put_cell(struct table *table, int column, const char *text)
     table->owed += table->right[column] ? 0 : padding;
 }
 
-static void begin_row(const struct table *table, enum mark mark)
+static void put_row(struct table *table, const char *const *cells, enum mark mark)
 {
-    if (table->colours) {
-        fputs(mark_colours[mark], table->out);
+    fputs(table->colours ? mark_colours[mark] : "", table->out);
+    for (int c = 0; c < table->column_count; c++) {
+        put_cell(table, c, cells[c]);
     }
-}
-
-static void end_row(struct table *table, enum mark mark)
-{
     table->owed = 0;
     fputs(table->colours && mark != MARK_NONE ? "\033[0m\n" : "\n", table->out);
 }
@@ -207,11 +204,6 @@ static bool measure(struct table *table, int *got)
 {
     const size_t columns = (size_t)table->column_count;
     bool filled[COLUMNS_MAX] = {false};
-    table->cells = calloc(MEASURED_ROWS * columns, sizeof *table->cells);
-    table->marks = calloc(MEASURED_ROWS, sizeof *table->marks);
-    if (!table->cells || !table->marks) {
-        return false;
-    }
     for (size_t c = 0; c < columns; c++) {
         table->widths[c] = width_of(sqlite3_column_name(table->rows, (int)c));
         table->right[c] = true;
@@ -224,7 +216,7 @@ static bool measure(struct table *table, int *got)
                 return false;
             }
             const size_t width = width_of(text);
-            table->cells[table->row_count * columns + c] = text;
+            table->cells[table->row_count][c] = text;
             table->widths[c] = width > table->widths[c] ? width : table->widths[c];
             table->right[c] &= looks_like_number(text);
             filled[c] |= text[0] != '\0';
@@ -240,44 +232,38 @@ static bool measure(struct table *table, int *got)
 /* False if the rest of the rows cannot be read. */
 static bool put_table(struct table *table, int got)
 {
+    const char *cells[COLUMNS_MAX];
     for (int c = 0; c < table->column_count; c++) {
-        put_cell(table, c, sqlite3_column_name(table->rows, c));
+        cells[c] = sqlite3_column_name(table->rows, c);
     }
-    end_row(table, MARK_NONE);
+    put_row(table, cells, MARK_NONE);
     for (size_t r = 0; r < table->row_count; r++) {
-        begin_row(table, table->marks[r]);
-        for (int c = 0; c < table->column_count; c++) {
-            put_cell(table, c, table->cells[r * (size_t)table->column_count + (size_t)c]);
-        }
-        end_row(table, table->marks[r]);
+        put_row(table, (const char *const *)table->cells[r], table->marks[r]);
     }
     while (got == SQLITE_ROW && !ferror(table->out) &&
            (got = sqlite3_step(table->rows)) == SQLITE_ROW) {
-        const enum mark mark = row_mark(table);
-        begin_row(table, mark);
         for (int c = 0; c < table->column_count; c++) {
-            put_cell(table, c, reading_text(table->rows, c, "-"));
+            cells[c] = reading_text(table->rows, c, "-");
         }
-        end_row(table, mark);
+        put_row(table, cells, row_mark(table));
     }
     return got == SQLITE_ROW || got == SQLITE_DONE;
 }
 
 static void table_release(struct table *table)
 {
-    for (size_t i = 0; table->cells && i < table->row_count * (size_t)table->column_count; i++) {
-        free(table->cells[i]);
+    for (size_t r = 0; r < table->row_count; r++) {
+        for (int c = 0; c < table->column_count; c++) {
+            free(table->cells[r][c]);
+        }
     }
-    free(table->cells);
-    free(table->marks);
     sqlite3_finalize(table->rows);
 }
 
-static enum sim_status show_query(struct reading *reading, const char *sql, FILE *out, bool colours,
-                                  char *error, size_t error_bytes)
+static enum sim_status show_query(struct reading *reading, const char *sql, FILE *out, bool colours)
 {
     struct table table = {.out = out, .colours = colours};
-    table.rows = reading_query(reading, sql, error, error_bytes);
+    table.rows = reading_query(reading, sql);
     if (!table.rows) {
         return SIM_EINVAL;
     }
@@ -289,11 +275,10 @@ static enum sim_status show_query(struct reading *reading, const char *sql, FILE
     int got = SQLITE_DONE;
     enum sim_status status = SIM_OK;
     if (!measure(&table, &got)) {
-        snprintf(error, error_bytes, "out of memory");
+        reading_fail(reading, "out of memory");
         status = SIM_ENOMEM;
     } else if ((got != SQLITE_ROW && got != SQLITE_DONE) || !put_table(&table, got)) {
-        snprintf(error, error_bytes, "%s is damaged", reading_file(reading));
-        status = SIM_EINVAL;
+        status = reading_fail(reading, "%s is damaged", reading_file(reading));
     }
     table_release(&table);
     return status;
@@ -318,8 +303,7 @@ static void put_unfinished(struct reading *reading, FILE *out)
 
 static void put_gaps(struct reading *reading, FILE *out)
 {
-    sqlite3_stmt *rows = NULL;
-    sqlite3_prepare_v2(reading_database(reading), "select text from gap", -1, &rows, NULL);
+    sqlite3_stmt *rows = reading_query(reading, "select text from gap");
     while (rows && sqlite3_step(rows) == SQLITE_ROW) {
         fputs("Not tested: ", out);
         put_text(out, reading_text(rows, 0, ""));
@@ -328,10 +312,9 @@ static void put_gaps(struct reading *reading, FILE *out)
     sqlite3_finalize(rows);
 }
 
-static enum sim_status show_run(struct reading *reading, FILE *out, bool colours, char *error,
-                                size_t error_bytes)
+static enum sim_status show_run(struct reading *reading, FILE *out, bool colours)
 {
-    const struct reading_run *run = reading_run(reading, error, error_bytes);
+    const struct reading_run *run = reading_run(reading);
     if (!run) {
         return SIM_EINVAL;
     }
@@ -349,8 +332,7 @@ static enum sim_status show_run(struct reading *reading, FILE *out, bool colours
     if (!run->finished) { /* A killed program has written no verdicts. */
         const bool judged = reading_number(reading, "select count(*) from verdict", 0) > 0;
         fputs(judged ? "\n" : "", out);
-        return judged ? show_query(reading, verdicts_sql, out, colours, error, error_bytes)
-                      : SIM_OK;
+        return judged ? show_query(reading, verdicts_sql, out, colours) : SIM_OK;
     }
     char text[2][32];
     fprintf(out,
@@ -359,19 +341,17 @@ static enum sim_status show_run(struct reading *reading, FILE *out, bool colours
             run->hash, run->events, sim_measure_text(run->simulated_ns, SIM_UNIT_NS, text[0]),
             sim_measure_text(run->wall_ns, SIM_UNIT_NS, text[1]),
             run->met ? "as expected" : "not as expected");
-    return show_query(reading, verdicts_sql, out, colours, error, error_bytes);
+    return show_query(reading, verdicts_sql, out, colours);
 }
 
-static enum sim_status show_sweep(struct reading *reading, FILE *out, bool colours, char *error,
-                                  size_t error_bytes)
+static enum sim_status show_sweep(struct reading *reading, FILE *out, bool colours)
 {
     const int64_t failed =
         reading_number(reading, "select count(*) from run where met = 0 or state = 'crashed'", 0);
     const int64_t seeds = reading_number(reading, "select count(*) from run", 0);
     const int64_t failures = reading_number(reading, "select count(*) from failures", 0);
     if (reading_met_damage(reading)) {
-        snprintf(error, error_bytes, "%s is damaged", reading_file(reading));
-        return SIM_EINVAL;
+        return reading_fail(reading, "%s is damaged", reading_file(reading));
     }
     put_gaps(reading, out);
     fprintf(out, "%" PRId64 " seed%s, %" PRId64 " failed\n", seeds, SIM_PLURAL(seeds), failed);
@@ -381,47 +361,15 @@ static enum sim_status show_sweep(struct reading *reading, FILE *out, bool colou
     fputc('\n', out);
     char *sql = sqlite3_mprintf(failures_sql, show_program);
     if (!sql) {
-        snprintf(error, error_bytes, "out of memory");
+        reading_fail(reading, "out of memory");
         return SIM_ENOMEM;
     }
-    const enum sim_status status = show_query(reading, sql, out, colours, error, error_bytes);
+    const enum sim_status status = show_query(reading, sql, out, colours);
     sqlite3_free(sql);
     return status;
 }
 
-static const struct topic *find_topic(const char *name)
-{
-    for (size_t i = 0; i < sizeof topics / sizeof topics[0]; i++) {
-        if (strcmp(topics[i].name, name) == 0) {
-            return &topics[i];
-        }
-    }
-    return NULL;
-}
-
-static bool holds(const struct reading *reading, const struct topic *topic, char *error,
-                  size_t error_bytes)
-{
-    if (reading_is_sweep(reading) && !topic->of_sweeps) {
-        snprintf(error, error_bytes,
-                 "%s holds a sweep, which records outcomes but no %s; `fallacy show` without a "
-                 "topic prints the command that records a failed seed",
-                 reading_file(reading), topic->name);
-        return false;
-    }
-    if (reading_level(reading) < topic->level) {
-        snprintf(error, error_bytes,
-                 "%s was recorded at level %s, which does not hold %s; record the run again "
-                 "with --level %s",
-                 reading_file(reading), recording_level_name(reading_level(reading)), topic->name,
-                 recording_level_name(topic->level));
-        return false;
-    }
-    return true;
-}
-
-enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool colours,
-                     char *error, size_t error_bytes)
+enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool colours)
 {
     if ((!topic || strcmp(topic, "measures") == 0) &&
         reading_number(reading, "select count(*) from cell", 0) > 0) {
@@ -429,32 +377,44 @@ enum sim_status show(struct reading *reading, const char *topic, FILE *out, bool
     }
     if (!topic) {
         put_unfinished(reading, out);
-        return reading_is_sweep(reading) ? show_sweep(reading, out, colours, error, error_bytes)
-                                         : show_run(reading, out, colours, error, error_bytes);
+        return reading_is_sweep(reading) ? show_sweep(reading, out, colours)
+                                         : show_run(reading, out, colours);
     }
-    const struct topic *found = find_topic(topic);
-    if (!found) {
-        snprintf(error, error_bytes,
-                 "unknown topic `%s`; expected timeline, ops, messages, facts, faults, metrics, "
-                 "measures, cells, causes, slowest or rare",
-                 topic);
-        return SIM_EINVAL;
+    const struct topic *found = topics;
+    while (found->name && strcmp(found->name, topic) != 0) {
+        found++;
+    }
+    if (!found->name) {
+        return reading_fail(
+            reading,
+            "unknown topic `%s`; expected timeline, ops, messages, facts, faults, metrics, "
+            "measures, cells, causes, slowest or rare",
+            topic);
     }
     if (strcmp(topic, "cells") != 0 &&
         reading_number(reading, "select count(*) from cell", 0) > 0) {
-        snprintf(error, error_bytes,
-                 "%s holds a lab, which keeps only measures; sweep one cell to see its %s",
-                 reading_file(reading), topic);
-        return SIM_EINVAL;
+        return reading_fail(
+            reading, "%s holds a lab, which keeps only measures; sweep one cell to see its %s",
+            reading_file(reading), topic);
     }
-    if (!holds(reading, found, error, error_bytes)) {
-        return SIM_EINVAL;
+    if (reading_is_sweep(reading) && found->level != RECORDING_OUTCOME) {
+        return reading_fail(reading,
+                            "%s holds a sweep, which records outcomes but no %s; `fallacy show` "
+                            "without a topic prints the command that records a failed seed",
+                            reading_file(reading), topic);
+    }
+    if (reading_level(reading) < found->level) {
+        return reading_fail(reading,
+                            "%s was recorded at level %s, which does not hold %s; record the run "
+                            "again with --level %s",
+                            reading_file(reading), recording_level_name(reading_level(reading)),
+                            topic, recording_level_name(found->level));
     }
     put_unfinished(reading, out);
     if (found->sentence) {
         fprintf(out, "%s\n\n", found->sentence);
     }
-    return show_query(reading, found->sql, out, colours, error, error_bytes);
+    return show_query(reading, found->sql, out, colours);
 }
 
 bool show_wants_colours(int descriptor)

@@ -15,9 +15,10 @@ extern const char *show_program;
 /* Print a table of `topic` to `out`: aligned columns, a heading, times in seconds. NULL stands for
  * the outcome of the run or the sweep. `colours`: highlight failures and losses.
  *
- * SIM_EINVAL: no such topic, or the recording does not hold it; a sentence is in `error`. */
+ * SIM_EINVAL: no such topic, or the recording does not hold it; a sentence is in reading_error().
+ */
 SIM_NODISCARD enum sim_status show(struct reading *reading, const char *topic, FILE *out,
-                                   bool colours, char *error, size_t error_bytes);
+                                   bool colours);
 
 /* Is the descriptor a terminal with colours (NO_COLOR, TERM=dumb: no)? */
 bool show_wants_colours(int descriptor);

@@ -51,10 +51,9 @@ static bool fits(struct sim_plan *plan, struct sim_record *record, sqlite3_stmt 
     return !name || strcmp(name, event_what(plan, record).text) == 0;
 }
 
-bool stored_trace_play(struct reading *reading, struct sim_plan *plan, const struct sim_sink *sink,
-                       char *error, size_t error_bytes)
+bool stored_trace_play(struct reading *reading, struct sim_plan *plan, const struct sim_sink *sink)
 {
-    sqlite3_stmt *row = reading_query(reading, rows_sql, error, error_bytes);
+    sqlite3_stmt *row = reading_query(reading, rows_sql);
     if (!row) {
         return false;
     }
@@ -77,10 +76,10 @@ bool stored_trace_play(struct reading *reading, struct sim_plan *plan, const str
     }
     sqlite3_finalize(row);
     if (step != SQLITE_DONE) {
-        (void)snprintf(error, error_bytes,
-                       "%s is damaged, or its event %llu means something else in this version; "
-                       "`fallacy show` prints the recording in its own terms",
-                       reading_file(reading), (unsigned long long)played + 1);
+        reading_fail(reading,
+                     "%s is damaged, or its event %llu means something else in this version; "
+                     "`fallacy show` prints the recording in its own terms",
+                     reading_file(reading), (unsigned long long)played + 1);
     }
     return step == SQLITE_DONE;
 }

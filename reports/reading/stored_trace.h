@@ -6,9 +6,10 @@
 
 /* The recording must be of level trace, and `plan` must be made from its scenario. Violations get
  * the numbers that their checks have in the plan, to which missing checks are added. False, with a
- * sentence in `error`, if the recording is damaged or its numbers mean something else in the plan.
+ * sentence in reading_error(), if the recording is damaged or its numbers mean something else in
+ * the plan.
  */
 SIM_NODISCARD bool stored_trace_play(struct reading *reading, struct sim_plan *plan,
-                                     const struct sim_sink *sink, char *error, size_t error_bytes);
+                                     const struct sim_sink *sink);
 
 #endif

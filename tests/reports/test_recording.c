@@ -16,8 +16,8 @@ Test(recording, says_which_run_it_was)
     for (int level = RECORDING_OUTCOME; level <= RECORDING_TRACE; level++) {
         const struct sim_world *world = record_run((enum recording_level)level);
         struct reading *reading = must_open();
-        const struct reading_run *run = reading_run(reading, error, sizeof error);
-        cr_assert(run, "%s", error);
+        const struct reading_run *run = reading_run(reading);
+        cr_assert(run, "%s", reading_error(reading));
         size_t count;
         const uint64_t *checkpoints = sim_world_checkpoints(world, &count);
         cr_expect(reading_finished(reading) && run->finished && run->met);

@@ -54,12 +54,12 @@ static void expect_readable(int round)
         return;
     }
     cr_expect(!reading_finished(reading));
-    const struct reading_run *run = reading_run(reading, error, sizeof error);
-    cr_assert(run && !run->finished, "round %d: %s", round, error);
+    const struct reading_run *run = reading_run(reading);
+    cr_assert(run && !run->finished, "round %d: %s", round, reading_error(reading));
     cr_expect_eq(run->seed, SEED);
     cr_expect_str_eq(run->run.scenario_text, text);
-    sqlite3_stmt *s = reading_query(reading, "pragma integrity_check", error, sizeof error);
-    cr_assert(s, "%s", error);
+    sqlite3_stmt *s = reading_query(reading, "pragma integrity_check");
+    cr_assert(s, "%s", reading_error(reading));
     cr_assert_eq(sqlite3_step(s), SQLITE_ROW);
     cr_expect_str_eq((const char *)sqlite3_column_text(s, 0), "ok", "round %d", round);
     sqlite3_finalize(s);
@@ -225,7 +225,7 @@ Test(recording_damage, may_be_damaged_anywhere)
         struct reading *reading = reading_open(file, error, sizeof error);
         refused += !reading;
         for (size_t t = 0; reading && show_topics[t]; t++) {
-            (void)!show(reading, show_topics[t], out, false, error, sizeof error);
+            (void)!show(reading, show_topics[t], out, false);
         }
         reading_close(reading);
     }

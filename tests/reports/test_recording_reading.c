@@ -15,8 +15,8 @@ static uint64_t last;
 static bool compare_again(uint64_t seed)
 {
     struct reading *reading = must_open();
-    struct compare *compare = compare_new(reading, error, sizeof error);
-    cr_assert(compare, "%s", error);
+    struct compare *compare = compare_new(reading);
+    cr_assert(compare, "%s", reading_error(reading));
     const struct sim_world *world = run_world(seed, compare_sink(compare));
     size_t count;
     const uint64_t *checkpoints = sim_world_checkpoints(world, &count);
@@ -140,9 +140,9 @@ Test(recording_reading, lists_the_failed_seeds_of_a_sweep)
                  1);
     struct reading *reading = must_open();
     cr_expect(reading_is_sweep(reading) && reading_finished(reading));
-    cr_expect_null(reading_run(reading, error, sizeof error));
-    cr_expect(strstr(error, "sweep"), "%s", error);
-    cr_expect_null(compare_new(reading, error, sizeof error));
+    cr_expect_null(reading_run(reading));
+    cr_expect(strstr(reading_error(reading), "sweep"), "%s", reading_error(reading));
+    cr_expect_null(compare_new(reading));
     reading_close(reading);
 }
 
@@ -155,7 +155,8 @@ static enum sim_status show_text(const char *topic, bool colours)
     struct reading *reading = must_open();
     FILE *out = fmemopen(shown, sizeof shown, "w");
     cr_assert(out);
-    const enum sim_status status = show(reading, topic, out, colours, error, sizeof error);
+    const enum sim_status status = show(reading, topic, out, colours);
+    (void)snprintf(error, sizeof error, "%s", reading_error(reading));
     (void)fclose(out);
     reading_close(reading);
     return status;

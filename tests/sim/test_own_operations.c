@@ -127,7 +127,7 @@ Test(own_operations, are_recorded_by_name)
     char *shown = NULL;
     size_t size;
     FILE *out = open_memstream(&shown, &size);
-    cr_assert_eq(show(reading, "ops", out, false, error, sizeof error), SIM_OK, "%s", error);
+    cr_assert_eq(show(reading, "ops", out, false), SIM_OK, "%s", reading_error(reading));
     cr_assert_eq(fclose(out), 0);
     cr_expect(strstr(shown, "customer 3, item 12, pieces 0 = 1 "), "%s", shown);
     cr_expect(strstr(shown, "customer 3 = [1] "), "%s", shown);

@@ -67,7 +67,8 @@ static char *written(const struct export_request *request)
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     cr_assert(out);
-    const enum sim_status status = export_write(reading, request, out, error, sizeof error);
+    const enum sim_status status = export_write(reading, request, out);
+    (void)snprintf(error, sizeof error, "%s", reading_error(reading));
     cr_assert_eq(fclose(out), 0);
     if (status != SIM_OK) {
         free(text);

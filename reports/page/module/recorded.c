@@ -37,10 +37,9 @@ typedef void (*row_fn)(void *context, sqlite3_stmt *row);
 
 static bool each_row(struct reading *reading, const char *sql, row_fn visit, void *context)
 {
-    char error[RECORDING_ERROR_MAX];
-    sqlite3_stmt *rows = reading_query(reading, sql, error, sizeof error);
+    sqlite3_stmt *rows = reading_query(reading, sql);
     if (!rows) {
-        return errors_add("%s", error);
+        return errors_add("%s", reading_error(reading));
     }
     int status;
     while ((status = sqlite3_step(rows)) == SQLITE_ROW) {
@@ -104,10 +103,6 @@ static const char outages_sql[] = WITH_GROUPS
     "select from_ns fromNs, until_ns untilNs, number 'group', what = 'reads' as 'reads?' "
     "from outage join g using (node_group) where coalesce(zone, workload) is null order by outage";
 
-static const char events_sql[] =
-    "select time_ns, kind, coalesce(node, -1), coalesce(peer, -1), detail, size_bytes, a, b "
-    "from event order by sequence";
-
 static const char operations_sql[] =
     "select o.client, o.sequence, o.function_id, o.due_ns, o.invoke_ns, coalesce(o.return_ns, -1), "
     "  iif(o.served is 0, -1, coalesce(o.server, -1)), o.attempts, o.outcome_id, v.function, "
@@ -120,23 +115,10 @@ static uint64_t number_at(sqlite3_stmt *row, int column)
     return (uint64_t)sqlite3_column_int64(row, column);
 }
 
-static const char *text_at(sqlite3_stmt *row, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(row, column);
-    return text ? text : "";
-}
-
 static void add_event(void *context, sqlite3_stmt *row)
 {
     struct page_trace *trace = context;
-    const struct sim_record record = {.time_ns = number_at(row, 0),
-                                      .kind = (uint16_t)number_at(row, 1),
-                                      .node = (uint32_t)number_at(row, 2),
-                                      .peer = (uint32_t)number_at(row, 3),
-                                      .detail = (uint16_t)number_at(row, 4),
-                                      .size_bytes = (uint32_t)number_at(row, 5),
-                                      .a = number_at(row, 6),
-                                      .b = number_at(row, 7)};
+    const struct sim_record record = reading_record(row);
     if (trace->event_count <= PAGE_EVENTS_MAX) {
         page_trace_add_event(trace, &record, false);
     }
@@ -152,9 +134,9 @@ static void add_operation(void *trace, sqlite3_stmt *row)
         .server = (uint32_t)number_at(row, 6),
         .attempts = (uint32_t)number_at(row, 7),
         .outcome = (uint32_t)number_at(row, 8)};
-    struct page_operation words = {.name = text_at(row, 9)};
-    SIM_APPEND(words.operands, "%s", text_at(row, 10));
-    SIM_APPEND(words.result, "%s", text_at(row, 11));
+    struct page_operation words = {.name = reading_text(row, 9, "")};
+    SIM_APPEND(words.operands, "%s", reading_text(row, 10, ""));
+    SIM_APPEND(words.result, "%s", reading_text(row, 11, ""));
     page_trace_add_operation(trace, &operation, sim_function_reads((uint32_t)number_at(row, 2)), 0,
                              &words);
 }
@@ -180,7 +162,7 @@ bool page_trace_of_recording(struct page_trace *trace, struct reading *reading)
            add_query(reading, head, "nodes", nodes_sql) &&
            add_query(reading, head, "groups", groups_sql) &&
            add_query(reading, head, "outages", outages_sql) &&
-           each_row(reading, events_sql, add_event, trace) &&
+           each_row(reading, READING_EVENTS, add_event, trace) &&
            each_row(reading, operations_sql, add_operation, trace);
 }
 
