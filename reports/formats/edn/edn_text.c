@@ -3,32 +3,7 @@
 
 #include <stdio.h>
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    const char lower = (char)(c | 32);
-    return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
-/* \uXXXX as at most three bytes; halves of surrogate pairs stay as they are written. */
-static size_t put_utf8(char *out, uint32_t code)
-{
-    if (code < 0x80) {
-        out[0] = (char)code;
-        return 1;
-    }
-    if (code < 0x800) {
-        out[0] = (char)(0xc0 | code >> 6);
-        out[1] = (char)(0x80 | (code & 63));
-        return 2;
-    }
-    out[0] = (char)(0xe0 | code >> 12);
-    out[1] = (char)(0x80 | (code >> 6 & 63));
-    out[2] = (char)(0x80 | (code & 63));
-    return 3;
-}
+#include "scenarios/src/text/decode.h"
 
 size_t edn_string(const struct edn *edn, char *buffer)
 {
@@ -42,21 +17,14 @@ size_t edn_string(const struct edn *edn, char *buffer)
         }
         c = edn->text[++i];
         const char *simple = c ? strchr(from, c) : NULL;
-        if (c == 'u' && i + 4 < edn->length) {
-            uint32_t code = 0;
-            bool valid = true;
-            for (size_t k = 1; k <= 4; k++) {
-                const int digit = hex_digit(edn->text[i + k]);
-                valid = valid && digit >= 0;
-                code = code * 16 + (uint32_t)(digit < 0 ? 0 : digit);
-            }
-            if (valid) {
-                size += put_utf8(buffer + size, code);
-                i += 4;
-                continue;
-            }
+        const int32_t code =
+            c == 'u' ? decode_hex4(edn->text + i + 1, edn->text + edn->length) : -1;
+        if (code >= 0) { /* Halves of surrogate pairs stay as they are written. */
+            size = (size_t)(decode_put(buffer + size, (uint32_t)code) - buffer);
+            i += 4;
+        } else {
+            buffer[size++] = simple ? to[simple - from] : c;
         }
-        buffer[size++] = simple ? to[simple - from] : c;
     }
     buffer[size] = '\0';
     return size;

@@ -33,6 +33,14 @@ bool json_fail_expected(struct json_scan *s, const char *expected)
     return json_fail_at(s, s->at, "expected %s, found '%c'", expected, c);
 }
 
+/* Pass the next character if it is one of these. */
+static bool take(struct json_scan *s, const char *characters)
+{
+    const bool found = json_peek(s) > 0 && strchr(characters, json_peek(s));
+    s->at += found;
+    return found;
+}
+
 static bool scan_digits(struct json_scan *s)
 {
     const size_t begin = s->at;
@@ -45,28 +53,19 @@ static bool scan_digits(struct json_scan *s)
 static bool scan_number(struct json_scan *s)
 {
     const size_t begin = s->at;
-    if (json_peek(s) == '-') {
-        s->at++;
-    }
-    if (json_peek(s) == '0') {
-        s->at++;
+    take(s, "-");
+    if (take(s, "0")) {
         if (json_peek(s) >= '0' && json_peek(s) <= '9') {
             return json_fail_at(s, begin, "a number cannot begin with 0");
         }
     } else if (!scan_digits(s)) {
         return false;
     }
-    if (json_peek(s) == '.') {
-        s->at++;
-        if (!scan_digits(s)) {
-            return false;
-        }
+    if (take(s, ".") && !scan_digits(s)) {
+        return false;
     }
-    if (json_peek(s) == 'e' || json_peek(s) == 'E') {
-        s->at++;
-        if (json_peek(s) == '+' || json_peek(s) == '-') {
-            s->at++;
-        }
+    if (take(s, "eE")) {
+        take(s, "+-");
         if (!scan_digits(s)) {
             return false;
         }
@@ -89,8 +88,7 @@ static bool scan_array(struct json_scan *s)
 {
     s->at++;
     json_skip_space(s);
-    if (json_peek(s) == ']') {
-        s->at++;
+    if (take(s, "]")) {
         return true;
     }
     for (uint32_t count = 1;; count++) {
@@ -100,14 +98,12 @@ static bool scan_array(struct json_scan *s)
         if (!json_scan_value(s)) {
             return false;
         }
-        if (json_peek(s) == ']') {
-            s->at++;
+        if (take(s, "]")) {
             return true;
         }
-        if (json_peek(s) != ',') {
+        if (!take(s, ",")) {
             return json_fail_expected(s, "',' or ']'");
         }
-        s->at++;
     }
 }
 
@@ -156,11 +152,7 @@ bool json_scan_key(struct json_scan *s, struct json_keys *keys)
         return false;
     }
     json_skip_space(s);
-    if (json_peek(s) != ':') {
-        return json_fail_expected(s, "':' after a key");
-    }
-    s->at++;
-    return true;
+    return take(s, ":") || json_fail_expected(s, "':' after a key");
 }
 
 #define OBJECT_KEYS_MAX 2000 /* Each is compared with those before it. */
@@ -169,27 +161,19 @@ static bool scan_object(struct json_scan *s)
 {
     s->at++;
     json_skip_space(s);
-    if (json_peek(s) == '}') {
-        s->at++;
+    if (take(s, "}")) {
         return true;
     }
     struct json_keys keys = {0};
-    bool good = true;
-    for (bool more = true; good && more;) {
-        if (keys.count >= OBJECT_KEYS_MAX) {
-            good = json_fail_at(s, s->at, "an object of more than %d keys", OBJECT_KEYS_MAX);
-            break;
-        }
-        good = json_scan_key(s, &keys) && json_scan_value(s);
-        more = good && json_peek(s) == ',';
-        if (good && !more && json_peek(s) != '}') {
-            good = json_fail_expected(s, "',' or '}'");
-        }
-        s->at += good ? 1 : 0;
-    }
+    bool good;
+    do {
+        good = keys.count < OBJECT_KEYS_MAX
+                   ? json_scan_key(s, &keys) && json_scan_value(s)
+                   : json_fail_at(s, s->at, "an object of more than %d keys", OBJECT_KEYS_MAX);
+    } while (good && take(s, ","));
     free(keys.hashes);
     free(keys.begins);
-    return good;
+    return good && (take(s, "}") || json_fail_expected(s, "',' or '}'"));
 }
 
 bool json_scan_value(struct json_scan *s)

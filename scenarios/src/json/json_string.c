@@ -4,27 +4,7 @@
 
 #include <stdlib.h>
 
-static int hex_digit(int c)
-{
-    return c >= '0' && c <= '9'   ? c - '0'
-           : c >= 'a' && c <= 'f' ? c - 'a' + 10
-           : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                  : -1;
-}
-
-/* Four hexadecimal digits after "\u"; -1 if they are not there. */
-static int32_t read_hex4(const struct json_scan *s, size_t at)
-{
-    int32_t value = 0;
-    for (size_t i = 0; i < 4; i++) {
-        const int digit = at + i < s->size ? hex_digit((unsigned char)s->text[at + i]) : -1;
-        if (digit < 0) {
-            return -1;
-        }
-        value = value * 16 + digit;
-    }
-    return value;
-}
+#include "scenarios/src/text/decode.h"
 
 /* The escape at s->at, which is a backslash; its code point in *code. */
 static bool read_escape(struct json_scan *s, uint32_t *code)
@@ -42,7 +22,7 @@ static bool read_escape(struct json_scan *s, uint32_t *code)
         s->at += 2;
         return true;
     }
-    const int32_t unit = read_hex4(s, begin + 2);
+    const int32_t unit = decode_hex4(s->text + begin + 2, s->text + s->size);
     if (unit < 0) {
         return json_fail_at(s, begin, "\\u needs four hexadecimal digits");
     }
@@ -55,7 +35,7 @@ static bool read_escape(struct json_scan *s, uint32_t *code)
         return true;
     }
     const bool pair = s->at + 1 < s->size && s->text[s->at] == '\\' && s->text[s->at + 1] == 'u';
-    const int32_t low = pair ? read_hex4(s, s->at + 2) : -1;
+    const int32_t low = pair ? decode_hex4(s->text + s->at + 2, s->text + s->size) : -1;
     if (unit > 0xdbff || low < 0xdc00 || low > 0xdfff) {
         return json_fail_at(s, begin, "an incomplete surrogate pair");
     }
@@ -102,39 +82,25 @@ bool json_scan_string(struct json_scan *s, const char *what)
     }
 }
 
-static size_t put_utf8(uint32_t code, unsigned char bytes[4])
+/* Decode the next byte or escape of a valid string into `out`, and return the end. The result is
+ * never longer than its source. */
+static char *decode_next(struct json_scan *s, char *out)
 {
-    if (code < 0x80) {
-        bytes[0] = (unsigned char)code;
-        return 1;
+    uint32_t code = 0;
+    if (s->text[s->at] == '\\' && read_escape(s, &code)) {
+        return decode_put(out, code);
     }
-    const size_t length = code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-    for (size_t i = length - 1; i > 0; i--, code >>= 6) {
-        bytes[i] = (unsigned char)(0x80 | (code & 0x3f));
-    }
-    bytes[0] = (unsigned char)((0xf00 >> length & 0xff) | code);
-    return length;
+    *out = s->text[s->at++];
+    return out + 1;
 }
 
 bool json_string_says(const struct json_scan *s, size_t at, const char *key)
 {
-    struct json_scan inner = *s;
-    inner.at = at + 1;
-    inner.problem = NULL;
+    struct json_scan inner = {.text = s->text, .size = s->size, .at = at + 1};
     while (inner.text[inner.at] != '"') {
-        unsigned char bytes[4];
-        size_t length = 1;
-        bytes[0] = (unsigned char)inner.text[inner.at];
-        if (bytes[0] == '\\') {
-            uint32_t code = 0;
-            if (!read_escape(&inner, &code)) {
-                return false;
-            }
-            length = put_utf8(code, bytes);
-        } else {
-            inner.at++;
-        }
-        if (strncmp(key, (const char *)bytes, length) != 0) {
+        char bytes[4];
+        const size_t length = (size_t)(decode_next(&inner, bytes) - bytes);
+        if (strncmp(key, bytes, length) != 0) {
             return false;
         }
         key += length;
@@ -144,27 +110,10 @@ bool json_string_says(const struct json_scan *s, size_t at, const char *key)
 
 char *json_decode(const struct json_scan *s, size_t begin, size_t end)
 {
-    char *decoded = malloc(end - begin);
-    struct json_scan inner = *s;
-    inner.at = begin + 1;
-    inner.problem = NULL;
-    size_t length = 0;
-    while (decoded && inner.text[inner.at] != '"') {
-        if (inner.text[inner.at] != '\\') {
-            decoded[length++] = inner.text[inner.at++];
-            continue;
-        }
-        uint32_t code = 0;
-        unsigned char bytes[4];
-        if (!read_escape(&inner, &code)) {
-            break;
-        }
-        const size_t n = put_utf8(code, bytes); /* Never longer than its escape. */
-        memcpy(decoded + length, bytes, n);
-        length += n;
-    }
-    if (decoded) {
-        decoded[length] = '\0';
+    char *decoded = calloc(end - begin, 1);
+    struct json_scan inner = {.text = s->text, .size = s->size, .at = begin + 1};
+    for (char *out = decoded; out && inner.text[inner.at] != '"';) {
+        out = decode_next(&inner, out);
     }
     return decoded;
 }

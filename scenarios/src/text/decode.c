@@ -52,6 +52,13 @@ char *decode_put(char *out, uint32_t code)
     return out;
 }
 
+int32_t decode_hex4(const char *at, const char *end)
+{
+    char digits[5] = "";
+    memcpy(digits, at, end - at < 4 ? 0 : 4);
+    return strspn(digits, "0123456789abcdefABCDEF") == 4 ? (int32_t)strtoull(digits, NULL, 16) : -1;
+}
+
 static char *from_utf16(char *out, const uint8_t *bytes, size_t size_bytes, bool big)
 {
     for (size_t i = 0; i + 1 < size_bytes; i += 2) {

@@ -31,5 +31,7 @@ size_t decode_quote(const char *text);
 
 /* Write a code point as UTF-8; returns the end of what was written, at most four bytes. */
 char *decode_put(char *out, uint32_t code);
+/* The four hexadecimal digits of an escape such as \u00e9; -1 if they are not there. */
+int32_t decode_hex4(const char *at, const char *end);
 
 #endif
