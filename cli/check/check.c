@@ -30,7 +30,6 @@
 static const check_judge_fn judges[] = {check_objects, check_txn, check_bank, check_log};
 
 enum { STEPS_STANDARD = 20 * 1000 * 1000, MEMORY_STANDARD_MIB = 1024, SUMMARY_ROWS_MAX = 64 };
-enum { LOOK_NS = 50 * 1000 * 1000 };           /* Between two looks at whether to stop. */
 enum { WITNESS_MAX = 40, WITNESS_FIRST = 10 }; /* Operations shown in words. */
 
 /* ---- The files ----------------------------------------------------------------------------- */
@@ -285,14 +284,6 @@ static void put_json(cJSON *files, const struct check_file *file, const struct c
     (void)cJSON_AddItemToArray(files, row);
 }
 
-/* A history without operations is an error, because every model would hold. */
-static enum sim_status refuse_nothing(struct check_answer *answer)
-{
-    (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,
-                   "this history has no client operations, so there is nothing to check");
-    return SIM_EINVAL;
-}
-
 /* Pick the judge for the file, or report why none applies. */
 static enum sim_status judge(const struct check_file *file, struct check_answer *answer)
 {
@@ -303,19 +294,22 @@ static enum sim_status judge(const struct check_file *file, struct check_answer 
                 const bool untested = answer->gaps.items[0].kind == GAP_NOTHING_TESTED;
                 answer->result.verdict = untested ? SIM_VACUOUS : SIM_UNKNOWN;
             }
-            return status == SIM_OK && answer->result.operations == 0 ? refuse_nothing(answer)
-                                                                      : status;
+            if (status == SIM_OK && answer->result.operations == 0) { /* Every model would hold. */
+                history_fail(&answer->problem, 0,
+                             "this history has no client operations, so there is nothing to check");
+                return SIM_EINVAL;
+            }
+            return status;
         }
     }
-    (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,
-                   file->format == HISTORY_UNKNOWN
-                       ? "unknown history format; expected Jepsen's history.edn, history.txt or "
-                         "etcd log, elle-cli's JSON, or Porcupine's key-value format"
-                       : "no checker handles this history as type %s, model %s%s; see: "
-                         "fallacy help check",
-                   file->type ? file->type : "(as detected)",
-                   file->model ? file->model : "(default)",
-                   file->initial ? ", with an initial value" : "");
+    history_fail(&answer->problem, 0,
+                 file->format == HISTORY_UNKNOWN
+                     ? "unknown history format; expected Jepsen's history.edn, history.txt or "
+                       "etcd log, elle-cli's JSON, or Porcupine's key-value format"
+                     : "no checker handles this history as type %s, model %s%s; see: "
+                       "fallacy help check",
+                 file->type ? file->type : "(as detected)", file->model ? file->model : "(default)",
+                 file->initial ? ", with an initial value" : "");
     return SIM_EINVAL;
 }
 
@@ -331,16 +325,16 @@ static void judge_file(void *context)
     judging->status = judge(judging->file, &judging->answer);
 }
 
-static void tell_problem(struct session *session, const struct check_file *file,
-                         const struct history_problem *problem)
+static void tell_problem(struct session *session, const struct check_file *file, uint32_t line,
+                         const char *reason)
 {
     session->bad++;
-    errors_in(file->path, problem->line, "%s", problem->reason);
+    errors_in(file->path, line, "%s", reason);
     if (session->json) {
         cJSON *row = cJSON_CreateObject();
         (void)cJSON_AddStringToObject(row, "file", file->path);
-        (void)cJSON_AddStringToObject(row, "error", problem->reason);
-        result_json_u64(row, "line", problem->line); /* 0: it is about none. */
+        (void)cJSON_AddStringToObject(row, "error", reason);
+        result_json_u64(row, "line", line); /* 0: it is about none. */
         (void)cJSON_AddItemToArray(session->json, row);
     }
 }
@@ -354,9 +348,7 @@ static bool check_one(struct session *session, struct check_file *file)
     why = why || !decode_is_needed(file->bytes, file->size_bytes) ? why : decode_file(file);
     why = why ? why : recognise(file);
     if (why) {
-        struct history_problem problem = {0};
-        (void)snprintf(problem.reason, sizeof problem.reason, "%s", why);
-        tell_problem(session, file, &problem);
+        tell_problem(session, file, 0, why);
         unmap_file(file);
         return true;
     }
@@ -366,7 +358,7 @@ static bool check_one(struct session *session, struct check_file *file)
     }
     struct check_answer *answer = &judging.answer;
     if (judging.status != SIM_OK) {
-        tell_problem(session, file, &answer->problem);
+        tell_problem(session, file, answer->problem.line, answer->problem.reason);
     } else {
         const uint64_t wall_ns = runner_wall_ns() - start_ns;
         session->judged++;
@@ -452,14 +444,12 @@ static bool check_type(const char *name)
         }
         suggest_consider(&suggestion, type);
     }
-    if (!name) {
-        return true;
-    }
     char types[160] = "";
     for (uint32_t i = 0; i < SIM_OBJECT_COUNT; i++) {
         SIM_APPEND(types, " %s,", sim_object_names[i]);
     }
-    return errors_add("--type: there is no type '%s'%s\nThe types are%s %s, %s and %s", name,
+    return !name ||
+           errors_add("--type: there is no type '%s'%s\nThe types are%s %s, %s and %s", name,
                       suggest_text(&suggestion, "").text, types, others[0], others[1], others[2]);
 }
 

@@ -4,6 +4,7 @@
 #define SCENARIOS_CHECK_H
 
 #include "reports/formats/histories.h"
+#include "reports/formats/jepsen/jepsen_txn.h"
 #include "scenarios/src/run/gaps.h"
 #include "sim/consistency/base/result.h"
 #include "sim/plan/checks.h"
@@ -53,7 +54,10 @@ struct check_accesses {
 /* Add a gap if the accesses have not tested the model `check` (enum sim_check; SIM_CHECK_COUNT for
  * any that is no session guarantee). Frees their list. False without memory. */
 bool check_weigh(struct check_accesses all, uint32_t check, struct check_answer *answer);
-struct sim_txn_history;
+/* Is it one of Jepsen's histories with this --type, or without that option, of this kind? */
+bool check_is_jepsen(const struct check_file *file, const char *type, enum jepsen_kind kind);
+/* Make the lines of a witness of transactions, without their texts. False without memory. */
+bool check_txn_lines(const struct jepsen_txns *txns, struct check_answer *answer);
 struct check_accesses check_txn_accesses(const struct sim_txn_history *history);
 
 /* Judge the file. *status is SIM_OK with a complete answer, or SIM_EINVAL or SIM_ENOMEM with a

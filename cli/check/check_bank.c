@@ -71,23 +71,11 @@ static void show_txn(const struct jepsen_txns *txns, uint32_t txn, struct check_
     const int length = snprintf(line->text, sizeof line->text, "process %" PRIu64 ": ", t->process);
     char *text = line->text + length;
     const size_t size_bytes = sizeof line->text - (size_t)length;
-    line->line = txns->lines[txn].invoke;
-    line->return_line = txns->lines[txn].ret;
     if (txns->history.operations[t->first].action == SIM_TXN_WRITE) {
         show_transfer(txns, t, text, size_bytes);
     } else {
         show_read(txns, t, text, size_bytes);
     }
-}
-
-static bool show_witness(const struct jepsen_txns *txns, struct check_answer *answer)
-{
-    const struct sim_consistency_result *result = &answer->result;
-    answer->lines = calloc((size_t)result->witness_count + 1, sizeof *answer->lines);
-    for (uint32_t i = 0; answer->lines && i < result->witness_count; i++) {
-        show_txn(txns, result->witness[i], &answer->lines[i]);
-    }
-    return answer->lines != NULL;
 }
 
 /* ---- Judging --------------------------------------------------------------------------------- */
@@ -172,10 +160,8 @@ bool check_bank(const struct check_file *file, struct check_answer *answer, enum
     struct jepsen_bank bank;
     const uint32_t model =
         file->model ? sim_txn_model_find(file->model) : (uint32_t)SIM_TXN_SNAPSHOT_ISOLATION;
-    const bool asked = file->type && strcmp(file->type, "bank") == 0;
-    if (file->format != HISTORY_EDN || file->initial || (file->type && !asked) ||
-        model == SIM_TXN_MODEL_COUNT || !check_bank_has(model) ||
-        (!asked && jepsen_recognise(file->bytes, file->size_bytes) != JEPSEN_BANK)) {
+    if (file->initial || model == SIM_TXN_MODEL_COUNT || !check_bank_has(model) ||
+        !check_is_jepsen(file, "bank", JEPSEN_BANK)) {
         return false;
     }
     answer->type = "bank";
@@ -184,7 +170,11 @@ bool check_bank(const struct check_file *file, struct check_answer *answer, enum
                                file->budget.memory_bytes, &answer->problem);
     if (*status == SIM_OK) {
         judge(&txns, &bank, model, &file->budget, &answer->result);
-        *status = weigh(&txns, &bank, answer) && show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        *status =
+            weigh(&txns, &bank, answer) && check_txn_lines(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        for (uint32_t i = 0; *status == SIM_OK && i < answer->result.witness_count; i++) {
+            show_txn(&txns, answer->result.witness[i], &answer->lines[i]);
+        }
     }
     jepsen_txns_release(&txns);
     return true;

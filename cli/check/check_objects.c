@@ -187,15 +187,13 @@ static enum sim_status judge(const struct check_file *file, const struct sim_mod
         status = read_history(file, &history, &answer->problem);
     }
     if (status == SIM_OK && file->type && history.object != object_of(file->type)) {
-        (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,
-                       "this history has the type %s, but --type says %s",
-                       sim_object_names[history.object], file->type);
+        history_fail(&answer->problem, 0, "this history has the type %s, but --type says %s",
+                     sim_object_names[history.object], file->type);
         status = SIM_EINVAL;
     }
     if (status == SIM_OK && !sim_model_judges(model, history.object)) {
-        (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,
-                       "the model %s does not apply to a %s", sim_model_name(model),
-                       sim_object_names[history.object]);
+        history_fail(&answer->problem, 0, "the model %s does not apply to a %s",
+                     sim_model_name(model), sim_object_names[history.object]);
         status = SIM_EINVAL;
     }
     if (status == SIM_OK) {
@@ -214,9 +212,9 @@ static enum sim_status judge(const struct check_file *file, const struct sim_mod
         status = weighed && show_witness(&history, answer) ? SIM_OK : SIM_ENOMEM;
     }
     if (status == SIM_ENOMEM && !answer->problem.reason[0]) {
-        (void)snprintf(answer->problem.reason, sizeof answer->problem.reason,
-                       "the memory limit of %zu MiB is reached; --memory raises it",
-                       file->budget.memory_bytes >> 20);
+        history_fail(&answer->problem, 0,
+                     "the memory limit of %zu MiB is reached; --memory raises it",
+                     file->budget.memory_bytes >> 20);
     }
     sim_history_release(&history);
     return status;

@@ -22,14 +22,9 @@ static bool add(struct check_paths *paths, const char *path)
 /* A path within a folder; the caller frees it. */
 static char *join(const char *folder, const char *name)
 {
-    const size_t length = strlen(folder);
-    const size_t room = length + strlen(name) + 2;
-    char *path = malloc(room);
-    if (path) {
-        (void)snprintf(path, room, "%s%s%s", folder,
-                       length > 0 && folder[length - 1] == '/' ? "" : "/", name);
-    }
-    return path;
+    char *path;
+    const char *slash = folder[strlen(folder) - 1] == '/' ? "" : "/";
+    return asprintf(&path, "%s%s%s", folder, slash, name) < 0 ? NULL : path;
 }
 
 static bool has(const char *folder, const char *name)

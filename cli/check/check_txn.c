@@ -6,7 +6,14 @@
 #include "cli/check/check.h"
 #include "reports/formats/jepsen/jepsen_txn.h"
 
-static bool show_witness(const struct jepsen_txns *txns, struct check_answer *answer)
+bool check_is_jepsen(const struct check_file *file, const char *type, enum jepsen_kind kind)
+{
+    return file->format == HISTORY_EDN &&
+           (file->type ? strcmp(file->type, type) == 0
+                       : jepsen_recognise(file->bytes, file->size_bytes) == kind);
+}
+
+bool check_txn_lines(const struct jepsen_txns *txns, struct check_answer *answer)
 {
     const uint32_t count = answer->result.witness_count;
     answer->lines = calloc((size_t)count + 1, sizeof *answer->lines);
@@ -15,7 +22,6 @@ static bool show_witness(const struct jepsen_txns *txns, struct check_answer *an
         struct check_line *line = &answer->lines[i];
         line->line = txns->lines[txn].invoke;
         line->return_line = txns->lines[txn].ret;
-        sim_txn_words(&txns->history, txn, line->text, sizeof line->text);
     }
     return answer->lines != NULL;
 }
@@ -49,10 +55,8 @@ bool check_txn(const struct check_file *file, struct check_answer *answer, enum 
     static struct jepsen_txns txns; /* The history within refers to it. */
     const uint32_t model =
         file->model ? sim_txn_model_find(file->model) : (uint32_t)SIM_TXN_STRICT_SERIALIZABLE;
-    const bool asked = file->type && strcmp(file->type, "txn") == 0;
-    if (file->format != HISTORY_EDN || file->initial || (file->type && !asked) ||
-        model == SIM_TXN_MODEL_COUNT ||
-        (!asked && jepsen_recognise(file->bytes, file->size_bytes) != JEPSEN_TXN)) {
+    if (file->initial || model == SIM_TXN_MODEL_COUNT ||
+        !check_is_jepsen(file, "txn", JEPSEN_TXN)) {
         return false;
     }
     answer->type = "txn";
@@ -65,7 +69,11 @@ bool check_txn(const struct check_file *file, struct check_answer *answer, enum 
         sim_txn_witness_release(&witness);
         const bool weighed =
             check_weigh(check_txn_accesses(&txns.history), SIM_CHECK_COUNT, answer);
-        *status = weighed && show_witness(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        *status = weighed && check_txn_lines(&txns, answer) ? SIM_OK : SIM_ENOMEM;
+        for (uint32_t i = 0; *status == SIM_OK && i < answer->result.witness_count; i++) {
+            sim_txn_words(&txns.history, answer->result.witness[i], answer->lines[i].text,
+                          sizeof answer->lines->text);
+        }
     }
     jepsen_txns_release(&txns);
     return true;

@@ -10,6 +10,10 @@ struct history_problem {
     char reason[200]; /* What was found, and what was expected. */
 };
 
+/* Fill in a problem. Returns false. */
+bool history_fail(struct history_problem *problem, uint32_t line, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
 enum history_format {
     HISTORY_UNKNOWN,
     HISTORY_EMPTY, /* Nothing but blanks: a history without operations. */

@@ -4,6 +4,16 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+bool history_fail(struct history_problem *problem, uint32_t line, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(problem->reason, sizeof problem->reason, format, arguments);
+    va_end(arguments);
+    problem->line = line;
+    return false;
+}
+
 bool pairing_fail(struct pairing *pairing, uint32_t line, const char *format, ...)
 {
     if (pairing->status == SIM_OK) {
@@ -21,8 +31,7 @@ bool pairing_fail(struct pairing *pairing, uint32_t line, const char *format, ..
 bool pairing_no_memory(struct pairing *pairing, uint32_t line)
 {
     if (pairing->status != SIM_EINVAL) {
-        pairing->status = SIM_OK;
-        (void)pairing_fail(pairing, line, "the history exceeds the memory limit at this line");
+        history_fail(pairing->problem, line, "the history exceeds the memory limit at this line");
         pairing->status = SIM_ENOMEM;
     }
     return false;

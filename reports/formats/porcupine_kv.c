@@ -52,15 +52,13 @@ static bool read_function(struct scan *s, struct event *e)
 {
     static const struct {
         const char *word;
-        const char *name;
         uint32_t action;
-    } rows[] = {{":get", "get", SIM_ACTION_READ},
-                {":put", "put", SIM_ACTION_WRITE},
-                {":append", "append", SIM_ACTION_APPEND}};
+    } rows[] = {
+        {":get", SIM_ACTION_READ}, {":put", SIM_ACTION_WRITE}, {":append", SIM_ACTION_APPEND}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (scan_word(s, rows[i].word)) {
             e->action = rows[i].action;
-            e->name = rows[i].name;
+            e->name = rows[i].word + 1;
             return true;
         }
     }

@@ -120,7 +120,8 @@ static bool take(struct jepsen_reader *r, uint32_t txn, struct jepsen_event *eve
 static bool accept(struct jepsen_reader *r, const struct jepsen_event *event)
 {
     return edn_keyword_is(&event->f, "read") || edn_keyword_is(&event->f, "transfer") ||
-           jepsen_refuse(r, event, "expected :f :transfer or :read in a bank history");
+           history_fail(r->problem, event->line,
+                        "expected :f :transfer or :read in a bank history");
 }
 
 enum sim_status jepsen_bank_read(struct jepsen_txns *txns, struct jepsen_bank *bank,

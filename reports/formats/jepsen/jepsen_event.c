@@ -63,11 +63,10 @@ static bool read_process(struct jepsen_events *events, struct jepsen_event *even
 static bool says_who(struct jepsen_events *events, const struct jepsen_event *event)
 {
     if (!event->is_client && event->type != EVENT_INFO && !events->is_nemesis) {
-        events->problem->line = event->line;
-        (void)snprintf(events->problem->reason, sizeof events->problem->reason,
-                       "expected the number of a client's process, 0 or more; any other :process, "
-                       "such as :nemesis, must have the type :info");
-        return false;
+        return history_fail(
+            events->problem, event->line,
+            "expected the number of a client's process, 0 or more; any other :process, "
+            "such as :nemesis, must have the type :info");
     }
     return true;
 }
@@ -176,10 +175,8 @@ static bool read_event(struct jepsen_events *events, struct jepsen_event *event)
         return jepsen_unexpected(events->problem, edn, "the map's closing brace");
     }
     if (!(met >> TYPE & 1) || !(met >> PROCESS & 1)) {
-        events->problem->line = event->line;
-        (void)snprintf(events->problem->reason, sizeof events->problem->reason,
-                       "this map has no :%s", members[met >> TYPE & 1 ? PROCESS : TYPE]);
-        return false;
+        return history_fail(events->problem, event->line, "this map has no :%s",
+                            members[met >> TYPE & 1 ? PROCESS : TYPE]);
     }
     return says_who(events, event);
 }

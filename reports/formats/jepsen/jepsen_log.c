@@ -7,23 +7,14 @@ static bool expect_close(struct jepsen_reader *r, struct edn *edn, const char *e
     return edn_next(edn) == EDN_CLOSE || jepsen_unexpected(r->problem, edn, expected);
 }
 
-/* An offset, which may be nil. */
-static bool read_offset(struct jepsen_reader *r, const struct edn *edn, int64_t *offset)
-{
-    *offset = edn->token == EDN_INT && edn->integer >= 0 ? edn->integer : SIM_LOG_NO_OFFSET;
-    return edn->token == EDN_INT || edn->token == EDN_NIL ||
-           jepsen_unexpected(r->problem, edn, "an offset, an integer or nil");
-}
-
 /* [offset value], after its opening bracket. */
 static bool read_pair(struct jepsen_reader *r, struct edn *edn, int64_t *offset, uint64_t *value)
 {
-    (void)edn_next(edn);
-    if (!read_offset(r, edn, offset)) {
-        return false;
+    if (edn_next(edn) != EDN_INT && edn->token != EDN_NIL) {
+        return jepsen_unexpected(r->problem, edn, "an offset, an integer or nil");
     }
-    (void)edn_next(edn);
-    return jepsen_atom(r, edn, value) && expect_close(r, edn, "the end of [offset value]");
+    *offset = edn->token == EDN_INT && edn->integer >= 0 ? edn->integer : SIM_LOG_NO_OFFSET;
+    return jepsen_next_atom(r, edn, value) && expect_close(r, edn, "the end of [offset value]");
 }
 
 /* key value] or key [offset value]] */
@@ -31,8 +22,7 @@ static bool read_send(struct jepsen_reader *r, struct edn *edn)
 {
     uint64_t key, value;
     int64_t offset = SIM_LOG_NO_OFFSET;
-    (void)edn_next(edn);
-    if (!jepsen_atom(r, edn, &key)) {
+    if (!jepsen_next_atom(r, edn, &key)) {
         return false;
     }
     (void)edn_next(edn);
@@ -186,7 +176,7 @@ static bool take(struct jepsen_reader *r, uint32_t txn, struct jepsen_event *eve
         return true;
     }
     if (edn->length == 0) {
-        return jepsen_refuse(r, event, "this operation has no :value");
+        return history_fail(r->problem, event->line, "this operation has no :value");
     }
     if (kind == SIM_LOG_DATA) {
         return read_micros(r, edn) && read_rebalances(r, &event->rebalances);

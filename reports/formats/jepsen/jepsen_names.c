@@ -57,17 +57,7 @@ static bool intern(struct jepsen_names *n, struct sim_scratch *scratch, const ch
 
 bool jepsen_is_named(enum edn_token token)
 {
-    switch (token) {
-    case EDN_INT:
-    case EDN_NUMBER:
-    case EDN_STRING:
-    case EDN_KEYWORD:
-    case EDN_SYMBOL:
-    case EDN_CHAR:
-        return true;
-    default:
-        return false;
-    }
+    return token >= EDN_INT && token <= EDN_CHAR;
 }
 
 bool jepsen_name_number(struct jepsen_names *names, struct sim_scratch *scratch,

@@ -38,18 +38,9 @@ static void recall(struct jepsen_event *event, const struct jepsen_slot *slot)
 bool jepsen_no_memory(struct jepsen_reader *r)
 {
     if (!r->problem->reason[0]) {
-        r->problem->line = r->line;
-        (void)snprintf(r->problem->reason, sizeof r->problem->reason,
-                       "the history does not fit in the memory allowed");
+        history_fail(r->problem, r->line, "the history does not fit in the memory allowed");
     }
     r->no_memory = true;
-    return false;
-}
-
-bool jepsen_refuse(struct jepsen_reader *r, const struct jepsen_event *event, const char *reason)
-{
-    r->problem->line = event->line;
-    (void)snprintf(r->problem->reason, sizeof r->problem->reason, "%s", reason);
     return false;
 }
 
@@ -61,6 +52,12 @@ bool jepsen_atom(struct jepsen_reader *r, const struct edn *edn, uint64_t *numbe
     }
     return jepsen_name_number(&r->txns->names, &r->txns->history.scratch, edn, number) ||
            jepsen_no_memory(r);
+}
+
+bool jepsen_next_atom(struct jepsen_reader *r, struct edn *edn, uint64_t *number)
+{
+    (void)edn_next(edn);
+    return jepsen_atom(r, edn, number);
 }
 
 static bool more_slots(struct jepsen_reader *r)
@@ -113,12 +110,10 @@ static bool begin_txn(struct jepsen_reader *r, const struct jepsen_event *event,
 {
     struct jepsen_txns *t = r->txns;
     if (slot->txn != SIM_TXN_NONE) {
-        r->problem->line = event->line;
-        (void)snprintf(r->problem->reason, sizeof r->problem->reason,
-                       "process %" PRIu64 " invokes while its transaction of line %" PRIu32
-                       " is still open: expected its :ok, :fail or :info first",
-                       event->process, t->lines[slot->txn].invoke);
-        return false;
+        return history_fail(r->problem, event->line,
+                            "process %" PRIu64 " invokes while its transaction of line %" PRIu32
+                            " is still open: expected its :ok, :fail or :info first",
+                            event->process, t->lines[slot->txn].invoke);
     }
     if (sim_txn_invoke(&t->history, event->process, &slot->txn) != SIM_OK ||
         !sim_scratch_grow(&t->history.scratch, &t->lines, &t->line_capacity, t->history.txn_count,
@@ -137,11 +132,9 @@ static bool end_txn(struct jepsen_reader *r, struct jepsen_event *event, struct 
         [EVENT_OK] = SIM_TXN_OK, [EVENT_FAIL] = SIM_TXN_FAILED, [EVENT_INFO] = SIM_TXN_INFO};
     const uint32_t txn = slot->txn;
     if (txn == SIM_TXN_NONE) {
-        r->problem->line = event->line;
-        (void)snprintf(r->problem->reason, sizeof r->problem->reason,
-                       "process %" PRIu64 " completes a transaction that it did not invoke",
-                       event->process);
-        return false;
+        return history_fail(r->problem, event->line,
+                            "process %" PRIu64 " completes a transaction that it did not invoke",
+                            event->process);
     }
     sim_txn_return(&r->txns->history, txn, outcomes[event->type]);
     r->txns->lines[txn].ret = event->line;

@@ -34,12 +34,10 @@ SIM_NODISCARD enum sim_status jepsen_reader_run(struct jepsen_reader *reader, co
 void jepsen_txns_begin(struct jepsen_txns *txns, enum sim_txn_object object, const char *bytes,
                        size_t memory_bytes);
 
-/* For accept(): report the reason for a refusal; always false. */
-bool jepsen_refuse(struct jepsen_reader *reader, const struct jepsen_event *event,
-                   const char *reason);
 /* For take(): report that the memory for the history is used up; always false. */
 bool jepsen_no_memory(struct jepsen_reader *reader);
 /* The number of the key or value that the token is; false after a problem. */
 bool jepsen_atom(struct jepsen_reader *reader, const struct edn *edn, uint64_t *number);
+bool jepsen_next_atom(struct jepsen_reader *reader, struct edn *edn, uint64_t *number);
 
 #endif

@@ -94,8 +94,7 @@ static bool read_value(struct jepsen_reader *r, struct edn *edn, uint64_t *value
         *value = (uint64_t)integer;
         return true;
     }
-    (void)edn_next(edn);
-    return jepsen_atom(r, edn, value);
+    return jepsen_next_atom(r, edn, value);
 }
 
 /* After the micro-operation's opening bracket. */
@@ -116,11 +115,8 @@ static bool read_micro(struct jepsen_reader *r, struct edn *edn, bool known)
     }
     if (plain) {
         key = (uint64_t)integer;
-    } else {
-        (void)edn_next(edn);
-        if (!jepsen_atom(r, edn, &key)) {
-            return false;
-        }
+    } else if (!jepsen_next_atom(r, edn, &key)) {
+        return false;
     }
     if (append || write) {
         if (!read_value(r, edn, &value)) {
@@ -143,7 +139,7 @@ static bool take_txn(struct jepsen_reader *r, uint32_t txn, struct jepsen_event 
     struct edn *edn = &event->value;
     const bool known = r->txns->history.txns[txn].outcome == SIM_TXN_OK;
     if (edn->length == 0) {
-        return jepsen_refuse(r, event, "this operation has no :value");
+        return history_fail(r->problem, event->line, "this operation has no :value");
     }
     if (!jepsen_is_sequence(edn)) {
         return jepsen_unexpected(r->problem, edn, "a vector of micro-operations");
@@ -167,7 +163,7 @@ static bool accept_txn(struct jepsen_reader *r, const struct jepsen_event *event
     const bool says_nothing = event->type == EVENT_FAIL || event->type == EVENT_INFO;
     return edn_keyword_is(&event->f, "txn") ||
            (other && (jepsen_is_sequence(&event->value) || says_nothing)) ||
-           jepsen_refuse(r, event, "expected an operation with :f :txn");
+           history_fail(r->problem, event->line, "expected an operation with :f :txn");
 }
 
 static void show_number(const void *context, uint64_t number, char *text, size_t size_bytes)
