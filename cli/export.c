@@ -302,11 +302,9 @@ static char *scenario_text(const char *file, const struct reading_run *run, bool
     }
     scenario_release(&scenario);
     if (with_seed) {
-        char digits[24];
-        (void)snprintf(digits, sizeof digits, "%" PRIu64, run->seed);
         cJSON_DeleteItemFromObject(tree, "seed");
-        (void)(run->seed >> 53 ? cJSON_AddStringToObject : cJSON_AddRawToObject)(tree, "seed",
-                                                                                 digits);
+        (void)(run->seed >> 53 ? cJSON_AddStringToObject : cJSON_AddRawToObject)(
+            tree, "seed", units_format(run->seed, UNITS_COUNT).text);
     }
     char *text = cJSON_Print(tree);
     cJSON_Delete(tree);

@@ -1,6 +1,6 @@
 #include "cli/confirm/before.h"
 
-#include <inttypes.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,85 +8,74 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cli/common/shell_word.h"
+#include "cli/hunt/tree.h"
 #include "reports/story/result_json.h"
+#include "scenarios/src/values/units.h"
 
 #define ANSWER_MAX (1 << 22)
+#define WORDS_MAX 16 /* Of a command line, without --set. */
 
 const char *const confirm_kind_names[CONFIRM_KIND_COUNT] = {"itself", "other_chance", "other_times",
                                                             "shrunk", "longer"};
 
-/* Run a line of the shell, with its stdout in `output` unless that is NULL. The child ends if this
- * process does. Returns whether it succeeded. */
-static bool run_line(const char *line, FILE *output)
+/* Run a program, which ends if this process does. Returns whether it succeeded. `answer` gets its
+ * stdout. */
+static bool run_program(const char *const *argv, char *answer, size_t answer_bytes)
 {
     int status = -1;
+    FILE *output = tmpfile();
+    if (!output) {
+        return false;
+    }
     const pid_t child = fork();
     if (child == 0) {
         (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
-        (void)dup2(output ? fileno(output) : STDOUT_FILENO, STDOUT_FILENO);
-        (void)execl("/bin/sh", "sh", "-c", line, (char *)NULL);
+        (void)dup2(fileno(output), STDOUT_FILENO);
+        (void)dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
+        (void)execvp(argv[0], (char *const *)argv);
         _exit(127);
     }
-    return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    const bool succeeded = child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    rewind(output);
+    answer[fread(answer, 1, answer_bytes - 1, output)] = '\0';
+    (void)fclose(output);
+    return succeeded;
 }
 
-/* "PROGRAM COMMAND FILE --seed N --set ..." */
-static void put_command(const struct before *before, const char *command, FILE *stream)
+/* Run "PROGRAM WORDS... --seed N --set ...". Unless `json` is NULL, it gets what that prints. */
+static bool ask(const struct before *before, const char *const *words, cJSON **json)
 {
-    fputs("exec", stream);
-    shell_put_word(before->program, stream);
-    shell_put_word(command, stream);
-    shell_put_word(before->file, stream);
-    fprintf(stream, " --seed %" PRIu64, before->seed);
-    fputs(scenario_trusted ? " --trust" : "", stream);
+    const char **argv = calloc(WORDS_MAX + 2 * before->set_count, sizeof *argv);
+    if (!argv) {
+        return false;
+    }
+    const struct units_text seed = units_format(before->seed, UNITS_COUNT);
+    size_t count = 0;
+    argv[count++] = before->program;
+    while (*words) {
+        argv[count++] = *words++;
+    }
+    argv[count++] = "--seed";
+    argv[count++] = seed.text;
     for (size_t i = 0; i < before->set_count; i++) {
-        fputs(" --set", stream);
-        shell_put_word(before->sets[i], stream);
+        argv[count++] = "--set";
+        argv[count++] = before->sets[i];
     }
-}
-
-/* What "PROGRAM COMMAND FILE --seed N ... --json" prints; NULL if it is no object. */
-static cJSON *ask(const struct before *before, const char *command, const struct failure *failure)
-{
-    char *line = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&line, &size);
+    argv[count] = scenario_trusted ? "--trust" : NULL;
     char *answer = calloc(1, ANSWER_MAX);
-    if (!stream || !answer) {
-        free(answer);
-        return NULL;
+    const bool succeeded = answer && run_program(argv, answer, ANSWER_MAX);
+    if (json) {
+        *json = cJSON_Parse(answer);
     }
-    put_command(before, command, stream);
-    fputs(" --json", stream);
-    if (failure) {
-        fprintf(stream, " --at %" PRIu64 " --futures %" PRIu64 " --check", failure->at_ns,
-                before->futures);
-        shell_put_word(failure->how.check.text, stream);
-    }
-    fputs(" 2>/dev/null", stream);
-    FILE *output = fclose(stream) == 0 ? tmpfile() : NULL;
-    if (output) {
-        (void)run_line(line, output);
-        rewind(output);
-        (void)!fread(answer, 1, ANSWER_MAX - 1, output);
-        (void)fclose(output);
-    }
-    cJSON *object = cJSON_Parse(answer);
     free(answer);
-    free(line);
-    return object;
+    free(argv);
+    return succeeded;
 }
 
 static uint64_t number_of(const cJSON *object, const char *name)
 {
-    const cJSON *number = cJSON_GetObjectItemCaseSensitive(object, name);
+    const cJSON *number = tree_get(object, name);
     return cJSON_IsNumber(number) ? (uint64_t)number->valuedouble : 0;
-}
-
-static const char *text_of(const cJSON *object, const char *name)
-{
-    return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, name));
 }
 
 void before_describe(struct failure *failure, const char *check, const char *verdict,
@@ -102,16 +91,16 @@ void before_describe(struct failure *failure, const char *check, const char *ver
 
 bool before_find_failure(const struct before *before, const char *wanted, struct failure *failure)
 {
-    cJSON *run = ask(before, "run", NULL);
-    const cJSON *checks = cJSON_GetObjectItemCaseSensitive(run, "checks");
+    cJSON *run = NULL;
+    ask(before, (const char *[]){"run", before->file, "--json", NULL}, &run);
     const cJSON *check;
-    cJSON_ArrayForEach(check, checks)
+    cJSON_ArrayForEach(check, tree_get(run, "checks"))
     {
-        const char *name = text_of(check, "name");
+        const char *name = tree_text(check, "name");
         const uint64_t event = number_of(check, "event");
         if (name && event > 0 && (failure->event == 0 || event < failure->event) &&
             (!wanted || strcmp(wanted, name) == 0)) {
-            before_describe(failure, name, text_of(check, "verdict"), text_of(check, "detail"));
+            before_describe(failure, name, tree_text(check, "verdict"), tree_text(check, "detail"));
             failure->at_ns = number_of(check, "at_ns");
             failure->event = event;
         }
@@ -122,28 +111,22 @@ bool before_find_failure(const struct before *before, const char *wanted, struct
 
 void before_ask_version(const struct before *before, struct failure *failure)
 {
-    char *line = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&line, &size);
-    if (stream) {
-        fputs("exec", stream);
-        shell_put_word(before->program, stream);
-        fputs(" --version 2>/dev/null", stream);
-    }
-    FILE *output = stream && fclose(stream) == 0 ? tmpfile() : NULL;
-    if (!output || !run_line(line, output) || fseek(output, 0, SEEK_SET) != 0 ||
-        fscanf(output, "fallacy %31s", failure->version) != 1) {
+    char answer[100];
+    if (!run_program((const char *[]){before->program, "--version", NULL}, answer, sizeof answer) ||
+        sscanf(answer, "fallacy %31s", failure->version) != 1) {
         (void)snprintf(failure->version, sizeof failure->version, "unknown");
-    }
-    free(line);
-    if (output) {
-        (void)fclose(output);
     }
 }
 
 void before_count_futures(const struct before *before, struct failure *failure)
 {
-    cJSON *answer = ask(before, "confirm", failure);
+    cJSON *answer = NULL;
+    ask(before,
+        (const char *[]){"confirm", before->file, "--json", "--at",
+                         units_format(failure->at_ns, UNITS_COUNT).text, "--futures",
+                         units_format(before->futures, UNITS_COUNT).text, "--check",
+                         failure->how.check.text, NULL},
+        &answer);
     const cJSON *now = cJSON_GetObjectItemCaseSensitive(answer, "now");
     for (int kind = 0; kind < CONFIRM_KIND_COUNT; kind++) {
         const cJSON *count = cJSON_GetObjectItemCaseSensitive(now, confirm_kind_names[kind]);
@@ -155,21 +138,11 @@ void before_count_futures(const struct before *before, struct failure *failure)
     cJSON_Delete(answer);
 }
 
-#define SHRINK_STEPS 20000000 /* A few seconds. */
+#define SHRINK_STEPS "20000000" /* A few seconds. */
 
 bool before_shrink(const struct before *before, const char *check, const char *file)
 {
-    char *line = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&line, &size);
-    if (!stream) {
-        return false;
-    }
-    put_command(before, "shrink", stream);
-    fputs(" --check", stream);
-    shell_put_word(check, stream);
-    fprintf(stream, " --budget %d --out %s >/dev/null 2>&1", SHRINK_STEPS, file);
-    const bool shrunk = fclose(stream) == 0 && run_line(line, NULL);
-    free(line);
-    return shrunk;
+    const char *words[] = {"shrink",     before->file, "--check", check, "--budget",
+                           SHRINK_STEPS, "--out",      file,      NULL};
+    return ask(before, words, NULL);
 }

@@ -72,10 +72,9 @@ void tree_set_time(cJSON *object, const char *key, uint64_t time_ns)
 
 void tree_set_seed(cJSON *scenario, uint64_t seed)
 {
-    char digits[24] = "";
-    SIM_APPEND(digits, "%" PRIu64, seed);
     tree_set(scenario, "seed",
-             seed <= INT32_MAX ? cJSON_CreateNumber((double)seed) : cJSON_CreateString(digits));
+             seed <= INT32_MAX ? cJSON_CreateNumber((double)seed)
+                               : cJSON_CreateString(units_format(seed, UNITS_COUNT).text));
 }
 
 void tree_merge(cJSON *object, const cJSON *other)

@@ -11,6 +11,7 @@
 #include "reports/page/module/recorded.h"
 #include "reports/story/result_json.h"
 #include "scenarios/src/run/interrupt.h"
+#include "scenarios/src/values/units.h"
 
 struct report {
     struct page_html html;
@@ -23,12 +24,10 @@ struct report {
 
 static cJSON *add_entry(struct report *report, const struct recording_run *run, uint64_t seed)
 {
-    char digits[24];
-    (void)snprintf(digits, sizeof digits, "%" PRIu64, seed);
     cJSON *entry = page_embed_entry(&report->html);
     cJSON_AddStringToObject(entry, "file", run->scenario_file);
     cJSON_AddStringToObject(entry, "text", run->scenario_text);
-    cJSON_AddStringToObject(entry, "seed", digits);
+    cJSON_AddStringToObject(entry, "seed", units_format(seed, UNITS_COUNT).text);
     cJSON_AddItemToObject(entry, "sets", cJSON_CreateStringArray(run->sets, (int)run->set_count));
     return entry;
 }

@@ -7,14 +7,14 @@
 #include "reports/base/errors.h"
 #include "scenarios/src/run/outcome.h"
 #include "scenarios/src/text/utf8.h"
+#include "scenarios/src/values/units.h"
 #include "sim/check/figure.h"
 #include "sim/plan/product.h"
 
 void result_json_u64(cJSON *object, const char *name, uint64_t value)
 {
-    char digits[24]; /* cJSON's numbers are doubles, which are inexact above 2^53. */
-    (void)snprintf(digits, sizeof digits, "%" PRIu64, value);
-    (void)cJSON_AddRawToObject(object, name, digits);
+    /* cJSON's numbers are doubles, which are inexact above 2^53. */
+    (void)cJSON_AddRawToObject(object, name, units_format(value, UNITS_COUNT).text);
 }
 
 void result_json_known(cJSON *object, const char *name, bool known, uint64_t value)
@@ -31,11 +31,9 @@ void result_json_text(cJSON *object, const char *name, const char *text)
 void result_json_seed(cJSON *object, const char *name, uint64_t seed)
 {
     char key[40];
-    char digits[24];
     (void)snprintf(key, sizeof key, "%s_text", name);
-    (void)snprintf(digits, sizeof digits, "%" PRIu64, seed);
     result_json_u64(object, name, seed);
-    (void)cJSON_AddStringToObject(object, key, digits);
+    (void)cJSON_AddStringToObject(object, key, units_format(seed, UNITS_COUNT).text);
 }
 
 void result_json_hash(cJSON *object, const char *name, uint64_t hash)
