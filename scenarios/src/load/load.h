@@ -298,8 +298,8 @@ void load_script(struct load *l, const struct json_at *at, uint32_t workload);
 /* Check that no step comes after the end of the run, which is known only when everything else is
  * loaded. */
 void load_script_check_times(struct load *l, const struct json_at *root);
-/* All scripts are loaded: put their steps in the order of their times. */
-void load_script_order(struct load *l);
+/* Put the steps of all scripts in the order of their times. */
+void load_script_order(struct sim_plan *plan);
 /* The value of a setting of a kind, for `config` and for administrators. */
 bool load_setting(struct load *l, const struct json_at *at, const struct sim_setting *setting,
                   struct sim_value *value);

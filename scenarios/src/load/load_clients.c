@@ -154,5 +154,5 @@ void load_clients(struct load *l, const struct json_at *root)
     JSON_EACH (workload, &at) {
         l->groups_are_known = load_workload(l, &workload) && l->groups_are_known;
     }
-    load_script_order(l);
+    load_script_order(l->plan);
 }

@@ -143,10 +143,10 @@ void load_script_check_times(struct load *l, const struct json_at *root)
 
 /* Insertion sort keeps the order of steps with equal times, and takes linear time if the script is
  * sorted. */
-void load_script_order(struct load *l)
+void load_script_order(struct sim_plan *plan)
 {
-    struct sim_script_step *script = l->plan->script;
-    for (uint32_t i = 1; i < l->plan->script_count; i++) {
+    struct sim_script_step *script = plan->script;
+    for (uint32_t i = 1; i < plan->script_count; i++) {
         const struct sim_script_step step = script[i];
         uint32_t k = i;
         while (k > 0 && script[k - 1].at_ns > step.at_ns) {

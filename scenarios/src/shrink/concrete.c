@@ -150,10 +150,17 @@ static uint32_t base_in_use(const struct sim_plan *plan)
     return knobs.use_base;
 }
 
+void shrink_reset_unused(struct sim_link_change *change)
+{
+    struct sim_link_knobs knobs;
+    sim_link_knobs_init(&knobs);
+    sim_link_knobs_apply(&knobs, change);
+    change->knobs = knobs;
+}
+
 /* Rewrite faults that the format can only express differently. */
 static void say_link(const struct sim_plan *plan, struct sim_fault *f)
 {
-    struct sim_link_knobs knobs;
     if (f->peers.count == 0) {
         f->peers = (struct sim_selection){
             .count = 2, .selectors = {{SIM_SELECT_ALL, 0}, {SIM_SELECT_CLIENTS, 0}}};
@@ -165,9 +172,7 @@ static void say_link(const struct sim_plan *plan, struct sim_fault *f)
         f->link.fields |= 1u << SIM_LINK_USE_BASE;
         f->link.knobs.use_base = base_in_use(plan);
     }
-    sim_link_knobs_init(&knobs);
-    sim_link_knobs_apply(&knobs, &f->link);
-    f->link.knobs = knobs;
+    shrink_reset_unused(&f->link);
 }
 
 static void say_disk(struct sim_fault *f)
@@ -266,39 +271,34 @@ static bool collect(struct list *list, const struct shrink_watch *watch,
     return good && !s->problem[0];
 }
 
-bool shrink_concrete(struct shrink *s)
+void shrink_concrete(struct shrink *s)
 {
     struct shrink_watch watch;
     struct sim_world *world;
     struct list list = {.s = s};
     struct sim_plan candidate;
     if (!shrink_watch(s, 1u << SIM_REC_FAULT, &watch, &world)) {
-        shrink_watch_release(&watch);
-        return false;
+        free(watch.records);
+        return;
     }
     size_t count;
     const struct sim_fault *drawn = sim_world_faults(world, &count);
     struct sim_fault *faults = malloc((count ? count : 1) * sizeof *faults);
-    bool good = faults != NULL;
-    if (good) {
-        for (size_t i = 0; i < count; i++) {
-            faults[i] = drawn[i];
-        }
-        good = collect(&list, &watch, faults, (uint32_t)count) &&
-               list.count <= count + REPEATS_MAX && shrink_copy(s, &candidate);
+    for (size_t i = 0; faults && i < count; i++) {
+        faults[i] = drawn[i];
     }
-    if (good) {
+    if (faults && collect(&list, &watch, faults, (uint32_t)count) &&
+        list.count <= count + REPEATS_MAX && shrink_copy(s, &candidate)) {
         free(candidate.faults);
         candidate.faults = list.faults;
         candidate.fault_count = list.count;
         candidate.swarm_count = 0;
         list.faults = NULL;
-        good = shrink_try(s, &candidate);
+        shrink_try(s, &candidate);
     }
     free(list.faults);
     free(faults);
-    shrink_watch_release(&watch);
-    return good;
+    free(watch.records);
 }
 
 /* ---- What happened in the run --------------------------------------------------------------- */
@@ -328,10 +328,4 @@ bool shrink_watch(struct shrink *s, uint32_t kinds, struct shrink_watch *watch,
         s->steps += sim_world_steps(*world);
     }
     return end == RUNNER_DONE && !watch->out_of_memory;
-}
-
-void shrink_watch_release(struct shrink_watch *watch)
-{
-    free(watch->records);
-    watch->records = NULL;
 }

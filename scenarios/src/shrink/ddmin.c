@@ -3,47 +3,28 @@
  * continue with each result that still fails. In the end every remaining element is needed. */
 #include "scenarios/src/shrink/shrink.h"
 
-static void remove_at(void *array, uint32_t *total, size_t element_bytes, uint32_t first,
-                      uint32_t count)
+struct array {
+    void *elements;
+    uint32_t *count;
+    size_t element_bytes;
+};
+
+static struct array array_of(struct sim_plan *plan, enum shrink_list list)
 {
-    uint8_t *bytes = array;
-    const size_t after = *total - first - count;
-    memmove(bytes + first * element_bytes, bytes + (first + count) * element_bytes,
-            after * element_bytes);
-    *total -= count;
+    const struct array arrays[] = {
+        [SHRINK_FAULTS] = {plan->faults, &plan->fault_count, sizeof *plan->faults},
+        [SHRINK_FATES] = {plan->fates, &plan->fate_count, sizeof *plan->fates},
+        [SHRINK_SCRIPT] = {plan->script, &plan->script_count, sizeof *plan->script},
+        [SHRINK_LINKS] = {plan->links, &plan->link_count, sizeof *plan->links}};
+    return arrays[list];
 }
 
 void shrink_remove(struct sim_plan *plan, enum shrink_list list, uint32_t first, uint32_t count)
 {
-    switch (list) {
-    case SHRINK_FAULTS:
-        remove_at(plan->faults, &plan->fault_count, sizeof *plan->faults, first, count);
-        break;
-    case SHRINK_FATES:
-        remove_at(plan->fates, &plan->fate_count, sizeof *plan->fates, first, count);
-        break;
-    case SHRINK_SCRIPT:
-        remove_at(plan->script, &plan->script_count, sizeof *plan->script, first, count);
-        break;
-    case SHRINK_LINKS:
-        remove_at(plan->links, &plan->link_count, sizeof *plan->links, first, count);
-        break;
-    }
-}
-
-static uint32_t length_of(const struct sim_plan *plan, enum shrink_list list)
-{
-    switch (list) {
-    case SHRINK_FAULTS:
-        return plan->fault_count;
-    case SHRINK_FATES:
-        return plan->fate_count;
-    case SHRINK_SCRIPT:
-        return plan->script_count;
-    case SHRINK_LINKS:
-        return plan->link_count;
-    }
-    return 0;
+    const struct array array = array_of(plan, list);
+    char *at = (char *)array.elements + first * array.element_bytes;
+    *array.count -= count;
+    memmove(at, at + count * array.element_bytes, (*array.count - first) * array.element_bytes);
 }
 
 static bool try_without(struct shrink *s, enum shrink_list list, uint32_t first, uint32_t count)
@@ -61,7 +42,7 @@ static bool try_without(struct shrink *s, enum shrink_list list, uint32_t first,
 static bool sweep(struct shrink *s, enum shrink_list list, uint32_t piece)
 {
     bool smaller = false;
-    uint32_t end = length_of(&s->best, list);
+    uint32_t end = *array_of(&s->best, list).count;
     while (end > 0 && !shrink_is_over(s)) {
         const uint32_t first = end > piece ? end - piece : 0;
         smaller = try_without(s, list, first, end - first) || smaller;
@@ -73,7 +54,7 @@ static bool sweep(struct shrink *s, enum shrink_list list, uint32_t piece)
 bool shrink_ddmin(struct shrink *s, enum shrink_list list)
 {
     bool smaller = false;
-    uint32_t piece = length_of(&s->best, list);
+    uint32_t piece = *array_of(&s->best, list).count;
     while (piece > 0 && !shrink_is_over(s)) {
         const bool went = sweep(s, list, piece);
         smaller = smaller || went;

@@ -3,40 +3,38 @@
 
 #include "scenarios/src/shrink/shrink.h"
 
-static bool try_fault(struct shrink *s, uint32_t index, const struct sim_fault *fault)
+static void try_fault(struct shrink *s, uint32_t index, const struct sim_fault *fault)
 {
     struct sim_plan candidate;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
+    if (shrink_copy(s, &candidate)) {
+        candidate.faults[index] = *fault;
+        shrink_try(s, &candidate);
     }
-    candidate.faults[index] = *fault;
-    return shrink_try(s, &candidate);
 }
 
 /* Remove the end of a fault, if the failure comes before it or does not depend on it. */
-static bool try_endless(struct shrink *s, uint32_t index)
+static void try_endless(struct shrink *s, uint32_t index)
 {
     struct sim_fault f = s->best.faults[index];
-    if (f.for_ns == 0) {
-        return false;
+    if (f.for_ns > 0) {
+        f.for_ns = 0;
+        try_fault(s, index, &f);
     }
-    f.for_ns = 0;
-    return try_fault(s, index, &f);
 }
 
 /* Let a fault begin at its time, if it need not wait for a call. */
-static bool try_untied(struct shrink *s, uint32_t index)
+static void try_untied(struct shrink *s, uint32_t index)
 {
     struct sim_fault f = s->best.faults[index];
-    const bool tied = f.tie.present;
-    f.tie = (struct sim_tie){.present = false};
-    return tied && try_fault(s, index, &f);
+    if (f.tie.present) {
+        f.tie = (struct sim_tie){.present = false};
+        try_fault(s, index, &f);
+    }
 }
 
 /* One selector less, from the last on. */
-static bool try_fewer(struct shrink *s, uint32_t index, bool peers)
+static void try_fewer(struct shrink *s, uint32_t index, bool peers)
 {
-    bool smaller = false;
     const struct sim_fault *best = &s->best.faults[index];
     for (uint32_t i = peers ? best->peers.count : best->targets.count; i-- > 0;) {
         struct sim_fault f = s->best.faults[index];
@@ -47,9 +45,8 @@ static bool try_fewer(struct shrink *s, uint32_t index, bool peers)
         memmove(&selection->selectors[i], &selection->selectors[i + 1],
                 (selection->count - i - 1) * sizeof selection->selectors[0]);
         selection->count--;
-        smaller = try_fault(s, index, &f) || smaller;
+        try_fault(s, index, &f);
     }
-    return smaller;
 }
 
 /* ---- The knobs that a fault changes ---------------------------------------------------------- */
@@ -76,10 +73,9 @@ static void keep_fields(struct sim_fault *f, const struct sim_knob *change, uint
 }
 
 /* One field less. "latency" says two of them. */
-static bool try_fewer_knobs(struct shrink *s, uint32_t index)
+static void try_fewer_knobs(struct shrink *s, uint32_t index)
 {
     const struct sim_knob *change = change_of(&s->best.faults[index]);
-    bool smaller = false;
     for (uint32_t field = 0; change && field < 32; field++) {
         struct sim_fault f = s->best.faults[index];
         const uint32_t fields = (uint32_t)sim_knob_get(change - 1, &f);
@@ -92,27 +88,35 @@ static bool try_fewer_knobs(struct shrink *s, uint32_t index)
             continue;
         }
         keep_fields(&f, change, fewer);
-        smaller = try_fault(s, index, &f) || smaller;
+        try_fault(s, index, &f);
     }
-    return smaller;
 }
 
-/* Replace every distribution by its middle: the median, or near it. */
-static void settle(const struct sim_knob *table, void *knobs)
+/* Replace a distribution by its middle: the median, or near it. False if it is a constant. */
+static bool settle_dist(struct sim_dist *dist)
 {
     const uint64_t middle = UINT64_C(1) << 63;
+    if (dist->kind == SIM_DIST_CONSTANT) {
+        return false;
+    }
+    const uint64_t value = sim_dist_sample(dist, middle, middle);
+    *dist = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = value};
+    return true;
+}
+
+static void settle(const struct sim_knob *table, void *knobs)
+{
     for (const struct sim_knob *k = table; k->type != SIM_KNOB_END; k = sim_knob_next(k)) {
         struct sim_dist *dist = (void *)((char *)knobs + k->offset);
         if (k->type == SIM_KNOB_OBJECT) {
             settle(sim_knob_inside(k), dist);
-        } else if (sim_knob_is_dist(k) && dist->kind != SIM_DIST_CONSTANT) {
-            const uint64_t value = sim_dist_sample(dist, middle, middle);
-            *dist = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = value};
+        } else if (sim_knob_is_dist(k)) {
+            settle_dist(dist);
         }
     }
 }
 
-static bool try_constant(struct shrink *s, uint32_t index)
+static void try_constant(struct shrink *s, uint32_t index)
 {
     struct sim_fault f = s->best.faults[index];
     const struct sim_knob *change = change_of(&f);
@@ -120,23 +124,24 @@ static bool try_constant(struct shrink *s, uint32_t index)
     if (change) {
         keep_fields(&f, change, (uint32_t)sim_knob_get(change - 1, &f));
     }
-    return memcmp(&f, &s->best.faults[index], sizeof f) != 0 && try_fault(s, index, &f);
+    if (memcmp(&f, &s->best.faults[index], sizeof f) != 0) {
+        try_fault(s, index, &f);
+    }
 }
 
 /* ---- Together ------------------------------------------------------------------------------- */
 
-bool shrink_faults(struct shrink *s)
+void shrink_faults(struct shrink *s)
 {
-    bool smaller = shrink_ddmin(s, SHRINK_FAULTS);
+    shrink_ddmin(s, SHRINK_FAULTS);
     for (uint32_t i = 0; i < s->best.fault_count && !shrink_is_over(s); i++) {
-        smaller = try_endless(s, i) || smaller;
-        smaller = try_untied(s, i) || smaller;
-        smaller = try_fewer(s, i, false) || smaller;
-        smaller = try_fewer(s, i, true) || smaller;
-        smaller = try_fewer_knobs(s, i) || smaller;
-        smaller = try_constant(s, i) || smaller;
+        try_endless(s, i);
+        try_untied(s, i);
+        try_fewer(s, i, false);
+        try_fewer(s, i, true);
+        try_fewer_knobs(s, i);
+        try_constant(s, i);
     }
-    return smaller;
 }
 
 /* ---- Fates instead of chance ---------------------------------------------------------------- */
@@ -150,26 +155,11 @@ bool shrink_faults(struct shrink *s)
 /* ---- What happened to each message ---------------------------------------------------------- */
 
 struct messages {
-    struct sim_fate_override *fates; /* One for each message sent, in order. */
-    uint64_t *link_ordinals;         /* Its number on its link, whatever its kind. */
-    uint64_t *sent_ns;
+    struct sim_fate_override *fates;      /* One for each message sent, in order. */
+    uint64_t link_ordinals[MESSAGES_MAX]; /* Its number on its link, whatever its kind. */
+    uint64_t sent_ns[MESSAGES_MAX];
     uint32_t count;
 };
-
-static bool make_room(struct messages *messages)
-{
-    messages->fates = calloc(MESSAGES_MAX, sizeof *messages->fates);
-    messages->link_ordinals = calloc(MESSAGES_MAX, sizeof *messages->link_ordinals);
-    messages->sent_ns = calloc(MESSAGES_MAX, sizeof *messages->sent_ns);
-    return messages->fates && messages->link_ordinals && messages->sent_ns;
-}
-
-static void release(struct messages *messages)
-{
-    free(messages->fates);
-    free(messages->link_ordinals);
-    free(messages->sent_ns);
-}
 
 static void note_sent(struct messages *messages, const struct sim_record *r)
 {
@@ -220,22 +210,11 @@ static bool collect(struct shrink *s, struct messages *messages)
             note_end(messages, r);
         }
     }
-    shrink_watch_release(&watch);
+    free(watch.records);
     return good;
 }
 
 /* ---- Links without chance ------------------------------------------------------------------- */
-
-static bool settle_dist(struct sim_dist *dist)
-{
-    if (dist->kind == SIM_DIST_CONSTANT) {
-        return false;
-    }
-    const uint64_t middle = UINT64_C(1) << 63;
-    const uint64_t value = sim_dist_sample(dist, middle, middle);
-    *dist = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = value};
-    return true;
-}
 
 /* True if there was any. */
 static bool settle_link(struct sim_link_change *change)
@@ -247,10 +226,7 @@ static bool settle_link(struct sim_link_change *change)
     if (change->fields >> SIM_LINK_LATENCY & 1) {
         changed = settle_dist(&change->knobs.latency) || changed;
     }
-    struct sim_link_knobs knobs;
-    sim_link_knobs_init(&knobs);
-    sim_link_knobs_apply(&knobs, change);
-    change->knobs = knobs;
+    shrink_reset_unused(change);
     return changed;
 }
 
@@ -281,22 +257,17 @@ static bool settle_links(struct sim_plan *plan)
 static bool write_down(struct shrink *s)
 {
     struct sim_plan candidate;
-    struct messages messages = {.count = 0};
-    bool good = shrink_copy(s, &candidate);
-    if (!good) {
+    if (!shrink_copy(s, &candidate)) {
         return false;
     }
-    good = settle_links(&candidate) && make_room(&messages) && collect(s, &messages);
-    if (!good) {
-        sim_plan_release(&candidate);
-        release(&messages);
-        return false;
-    }
+    struct messages messages = {.fates = calloc(MESSAGES_MAX, sizeof *messages.fates)};
     free(candidate.fates);
     candidate.fates = messages.fates;
+    if (!messages.fates || !settle_links(&candidate) || !collect(s, &messages)) {
+        sim_plan_release(&candidate);
+        return false;
+    }
     candidate.fate_count = messages.count;
-    messages.fates = NULL;
-    release(&messages);
     return shrink_try(s, &candidate);
 }
 

@@ -5,35 +5,20 @@
 
 #include "scenarios/src/values/regions.h"
 
-typedef bool (*change_fn)(struct sim_plan *plan, uint32_t index, uint32_t detail);
-
 /* Try a change with each detail at each index. */
-static bool try_change(struct shrink *s, change_fn change, uint32_t count, uint32_t details)
+static bool try_change(struct shrink *s, shrink_change_fn change, uint32_t count, uint32_t details)
 {
     bool smaller = false;
-    for (uint32_t i = 0; i < count * details && !shrink_is_over(s); i++) {
-        struct sim_plan candidate;
-        if (!shrink_copy(s, &candidate)) {
-            break;
-        }
-        if (change(&candidate, i / details, i % details)) {
-            smaller = shrink_try(s, &candidate) || smaller;
-        } else {
-            sim_plan_release(&candidate);
-        }
+    for (uint32_t i = 0; i < count * details; i++) {
+        smaller |= shrink_change(s, change, i / details, i % details);
     }
     return smaller;
-}
-
-static struct sim_dist constant(uint64_t value)
-{
-    return (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = value};
 }
 
 /* ---- Places and links ----------------------------------------------------------------------- */
 
 /* Put all nodes into one unnamed zone. */
-static bool one_zone(struct sim_plan *plan, uint32_t index, uint32_t detail)
+static bool one_zone(struct sim_plan *plan, uint64_t index, uint64_t detail)
 {
     bool one = plan->zone_count == 1 && plan->region_count == 1;
     if (one && strcmp(plan->zones[0].name, "local") == 0) {
@@ -52,7 +37,7 @@ static bool one_zone(struct sim_plan *plan, uint32_t index, uint32_t detail)
     return true;
 }
 
-static bool no_shuffle(struct sim_plan *plan, uint32_t index, uint32_t detail)
+static bool no_shuffle(struct sim_plan *plan, uint64_t index, uint64_t detail)
 {
     const bool shuffled = plan->shuffle_ties;
     plan->shuffle_ties = false;
@@ -60,7 +45,7 @@ static bool no_shuffle(struct sim_plan *plan, uint32_t index, uint32_t detail)
 }
 
 /* Remove a knob from a rule of the topology. */
-static bool no_link_field(struct sim_plan *plan, uint32_t index, uint32_t field)
+static bool no_link_field(struct sim_plan *plan, uint64_t index, uint64_t field)
 {
     struct sim_link_change *change = &plan->links[index].change;
     if (!(change->fields >> field & 1)) {
@@ -70,15 +55,12 @@ static bool no_link_field(struct sim_plan *plan, uint32_t index, uint32_t field)
     if (field == SIM_LINK_LATENCY) { /* "latency" says both. */
         change->fields &= ~(UINT32_C(1) << SIM_LINK_USE_BASE);
     }
-    struct sim_link_knobs knobs;
-    sim_link_knobs_init(&knobs);
-    sim_link_knobs_apply(&knobs, change);
-    change->knobs = knobs;
+    shrink_reset_unused(change);
     return change->fields != 0;
 }
 
 /* A latency without a spread: its middle, or its least. */
-static bool constant_latency(struct sim_plan *plan, uint32_t index, uint32_t detail)
+static bool constant_latency(struct sim_plan *plan, uint64_t index, uint64_t detail)
 {
     struct sim_dist *latency = &plan->links[index].change.knobs.latency;
     if (!(plan->links[index].change.fields >> SIM_LINK_LATENCY & 1) ||
@@ -86,40 +68,31 @@ static bool constant_latency(struct sim_plan *plan, uint32_t index, uint32_t det
         return false;
     }
     const uint64_t u = detail ? 0 : UINT64_C(1) << 63;
-    *latency = constant(sim_dist_sample(latency, u, u));
+    *latency = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = sim_dist_sample(latency, u, u)};
     return true;
 }
 
-static bool shrink_topology(struct shrink *s)
+static void shrink_topology(struct shrink *s)
 {
-    bool smaller = try_change(s, one_zone, 1, 1);
-    smaller = try_change(s, no_shuffle, 1, 1) || smaller;
-    smaller = shrink_ddmin(s, SHRINK_LINKS) || smaller;
-    smaller = try_change(s, no_link_field, s->best.link_count, SIM_LINK_FIELD_COUNT) || smaller;
-    return try_change(s, constant_latency, s->best.link_count, 2) || smaller;
+    try_change(s, one_zone, 1, 1);
+    try_change(s, no_shuffle, 1, 1);
+    shrink_ddmin(s, SHRINK_LINKS);
+    try_change(s, no_link_field, s->best.link_count, SIM_LINK_FIELD_COUNT);
+    try_change(s, constant_latency, s->best.link_count, 2);
 }
 
 /* ---- Hosts ---------------------------------------------------------------------------------- */
 
-/* Reset row `row` of the host's knobs to the default for every node. */
-static bool plain_hosts(struct sim_plan *plan, uint32_t group, uint32_t row)
+/* Reset row `row` of the host's knobs to the default in a group. The workloads are numbered after
+ * the groups. */
+static bool plain_hosts(struct sim_plan *plan, uint64_t group, uint64_t row)
 {
     bool changed = false;
-    const struct sim_plan_group *g = &plan->groups[group];
-    for (uint32_t i = 0; i < g->node_count; i++) {
-        void *host = &plan->nodes[g->first_node + i].host;
-        changed = sim_knobs_reset(sim_host_table, host, row) || changed;
-    }
-    return changed;
-}
-
-static bool plain_clients(struct sim_plan *plan, uint32_t workload, uint32_t row)
-{
-    bool changed = false;
-    const struct sim_workload *w = &plan->workloads[workload];
-    for (uint32_t i = 0; i < w->client_count; i++) {
-        void *host = &plan->nodes[w->first_client + i].host;
-        changed = sim_knobs_reset(sim_host_table, host, row) || changed;
+    for (uint32_t i = 0; i < plan->node_count; i++) {
+        struct sim_plan_node *node = &plan->nodes[i];
+        if (node->group + (node->kind ? 0 : plan->group_count) == group) {
+            changed |= sim_knobs_reset(sim_host_table, &node->host, row);
+        }
     }
     return changed;
 }
@@ -141,7 +114,7 @@ static bool is_standard(const struct sim_plan_node *node, uint32_t setting)
            node->settings[setting].high == standard.high;
 }
 
-static bool standard_setting(struct sim_plan *plan, uint32_t group, uint32_t setting)
+static bool standard_setting(struct sim_plan *plan, uint64_t group, uint64_t setting)
 {
     const struct sim_plan_node *node = &plan->nodes[plan->groups[group].first_node];
     if (setting >= node->kind->setting_count || is_standard(node, setting)) {
@@ -152,7 +125,7 @@ static bool standard_setting(struct sim_plan *plan, uint32_t group, uint32_t set
 }
 
 /* Halve a count that is not the default, so that less is needed to reach a threshold. */
-static bool half_setting(struct sim_plan *plan, uint32_t group, uint32_t setting)
+static bool half_setting(struct sim_plan *plan, uint64_t group, uint64_t setting)
 {
     const struct sim_plan_node *node = &plan->nodes[plan->groups[group].first_node];
     if (setting >= node->kind->setting_count) {
@@ -168,7 +141,7 @@ static bool half_setting(struct sim_plan *plan, uint32_t group, uint32_t setting
     return true;
 }
 
-static bool no_bug(struct sim_plan *plan, uint32_t group, uint32_t bug)
+static bool no_bug(struct sim_plan *plan, uint64_t group, uint64_t bug)
 {
     const struct sim_plan_group *g = &plan->groups[group];
     bool changed = false;
@@ -180,28 +153,24 @@ static bool no_bug(struct sim_plan *plan, uint32_t group, uint32_t bug)
     return changed;
 }
 
-static bool shrink_settings(struct shrink *s)
+static void shrink_settings(struct shrink *s)
 {
-    bool smaller = try_change(s, plain_hosts, s->best.group_count, SIM_KNOB_ROWS_MAX);
-    smaller = try_change(s, plain_clients, s->best.workload_count, SIM_KNOB_ROWS_MAX) || smaller;
+    try_change(s, plain_hosts, s->best.group_count + s->best.workload_count, SIM_KNOB_ROWS_MAX);
     /* The settings of a real program choose its release. */
     if (s->keeps_settings || !sim_plan_takes_snapshots(&s->best)) {
-        return smaller;
+        return;
     }
-    smaller = try_change(s, standard_setting, s->best.group_count, SIM_SETTINGS_MAX) || smaller;
-    bool halved = true;
-    while (halved && !shrink_is_over(s)) {
-        halved = try_change(s, half_setting, s->best.group_count, SIM_SETTINGS_MAX);
-        smaller = smaller || halved;
+    try_change(s, standard_setting, s->best.group_count, SIM_SETTINGS_MAX);
+    while (try_change(s, half_setting, s->best.group_count, SIM_SETTINGS_MAX)) {
     }
-    return try_change(s, no_bug, s->best.group_count, 64) || smaller;
+    try_change(s, no_bug, s->best.group_count, 64);
 }
 
 /* ---- Settings of clients -------------------------------------------------------------------- */
 
 /* Two defaults would mean more work, and are not restored: the number of keys of random operations,
  * and further attempts where one is enough. */
-static bool standard_client(struct sim_plan *plan, uint32_t workload, uint32_t row)
+static bool standard_client(struct sim_plan *plan, uint64_t workload, uint64_t row)
 {
     struct sim_workload *w = &plan->workloads[workload];
     const struct sim_workload old = *w;
@@ -211,7 +180,7 @@ static bool standard_client(struct sim_plan *plan, uint32_t workload, uint32_t r
 }
 
 /* Each operation is sent once. */
-static bool one_attempt(struct sim_plan *plan, uint32_t workload, uint32_t detail)
+static bool one_attempt(struct sim_plan *plan, uint64_t workload, uint64_t detail)
 {
     const bool changed = plan->workloads[workload].attempts != 1;
     plan->workloads[workload].attempts = 1;
@@ -221,7 +190,7 @@ static bool one_attempt(struct sim_plan *plan, uint32_t workload, uint32_t detai
 /* ---- Together ------------------------------------------------------------------------------- */
 
 /* Remove administrators who change nothing. */
-static bool no_administrator(struct sim_plan *plan, uint32_t index, uint32_t detail)
+static bool no_administrator(struct sim_plan *plan, uint64_t index, uint64_t detail)
 {
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         struct sim_fault *f = &plan->faults[i];
@@ -239,11 +208,11 @@ static bool no_administrator(struct sim_plan *plan, uint32_t index, uint32_t det
     return true;
 }
 
-bool shrink_knobs(struct shrink *s)
+void shrink_knobs(struct shrink *s)
 {
-    bool smaller = shrink_topology(s);
-    smaller = shrink_settings(s) || smaller;
-    smaller = try_change(s, standard_client, s->best.workload_count, SIM_KNOB_ROWS_MAX) || smaller;
-    smaller = try_change(s, one_attempt, s->best.workload_count, 1) || smaller;
-    return try_change(s, no_administrator, s->best.administrator_count, 1) || smaller;
+    shrink_topology(s);
+    shrink_settings(s);
+    try_change(s, standard_client, s->best.workload_count, SIM_KNOB_ROWS_MAX);
+    try_change(s, one_attempt, s->best.workload_count, 1);
+    try_change(s, no_administrator, s->best.administrator_count, 1);
 }

@@ -1,9 +1,9 @@
 /* Fewer nodes. The remaining ones are renumbered, as the format requires; new names mean other
  * random streams, so other seeds may be needed. */
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "scenarios/src/shrink/shrink.h"
+#include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 
 /* ---- Renumbering ---------------------------------------------------------------------------- */
@@ -38,13 +38,8 @@ static bool map_selection(const struct renumbering *r, struct sim_selection *sel
 
 static void name_member(char *name, const char *group, uint32_t number, uint32_t count)
 {
-    char text[SIM_NAME_MAX + 16];
-    if (count == 1) {
-        (void)snprintf(text, sizeof text, "%s", group);
-    } else {
-        (void)snprintf(text, sizeof text, "%s%" PRIu32, group, number);
-    }
-    (void)snprintf(name, SIM_NAME_MAX, "%.*s", SIM_NAME_MAX - 1, text);
+    name[0] = '\0';
+    sim_append(name, SIM_NAME_MAX, count == 1 ? "%s" : "%s%" PRIu32, group, number);
 }
 
 static uint32_t survivors(const struct renumbering *r, uint32_t first, uint32_t count)
@@ -206,39 +201,33 @@ void shrink_renumber(struct sim_plan *plan, const uint32_t *map)
 
 /* ---- Fewer ---------------------------------------------------------------------------------- */
 
-static bool try_without(struct shrink *s, uint64_t gone)
+/* `gone` has a bit for each node to remove. */
+static bool remove_nodes(struct sim_plan *plan, uint64_t gone, uint64_t unused)
 {
-    struct sim_plan candidate;
     uint32_t map[SIM_NODES_MAX];
-    uint32_t kept = 0;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    for (uint32_t i = 0; i < candidate.node_count; i++) {
+    for (uint32_t i = 0, kept = 0; i < plan->node_count; i++) {
         map[i] = i < 64 && (gone >> i & 1) ? SIM_NOBODY : kept++;
     }
-    shrink_renumber(&candidate, map);
-    return shrink_try(s, &candidate);
+    shrink_renumber(plan, map);
+    return true;
 }
 
 /* Groups that the failure does not need. */
-static bool remove_groups(struct shrink *s)
+static void remove_groups(struct shrink *s)
 {
-    bool smaller = false;
     for (uint32_t g = s->best.group_count; g-- > 0 && !shrink_is_over(s);) {
         const struct sim_plan_group *group = &s->best.groups[g];
         if (s->best.group_count > 1 && group->first_node + group->node_count <= 64) {
             const uint64_t all = UINT64_MAX >> (64 - group->node_count);
-            smaller = try_without(s, all << group->first_node) || smaller;
+            shrink_change(s, remove_nodes, all << group->first_node, 0);
         }
     }
-    return smaller;
 }
 
 /* Remove one node, or two at once: five nodes need a majority of three, and so do four. */
-bool shrink_nodes(struct shrink *s)
+void shrink_nodes(struct shrink *s)
 {
-    bool smaller = remove_groups(s);
+    remove_groups(s);
     for (uint32_t g = 0; g < s->best.group_count; g++) {
         bool again = true;
         while (again && !shrink_is_over(s)) {
@@ -247,14 +236,12 @@ bool shrink_nodes(struct shrink *s)
             again = false;
             for (uint32_t i = last; last <= 64 && i-- > group.first_node && !again;) {
                 for (uint32_t k = i; k-- > group.first_node && group.node_count > 3 && !again;) {
-                    again = try_without(s, UINT64_C(1) << i | UINT64_C(1) << k);
+                    again = shrink_change(s, remove_nodes, UINT64_C(1) << i | UINT64_C(1) << k, 0);
                 }
             }
             for (uint32_t i = last; last <= 64 && i-- > group.first_node && !again;) {
-                again = group.node_count > 1 && try_without(s, UINT64_C(1) << i);
+                again = group.node_count > 1 && shrink_change(s, remove_nodes, UINT64_C(1) << i, 0);
             }
-            smaller = smaller || again;
         }
     }
-    return smaller;
 }

@@ -80,14 +80,13 @@ static uint32_t fill_script(const struct sim_plan *plan, const struct shrink_wat
     return count;
 }
 
-static bool try_script(struct shrink *s, bool all)
+static void try_script(struct shrink *s, bool all)
 {
     struct shrink_watch watch;
     struct sim_world *world;
     struct sim_plan candidate;
-    bool good = shrink_watch(s, 1u << SIM_REC_INVOKE | 1u << SIM_REC_ATTEMPT, &watch, &world) &&
-                sim_world_history_discarded(world) == 0 && shrink_copy(s, &candidate);
-    if (good) {
+    if (shrink_watch(s, 1u << SIM_REC_INVOKE | 1u << SIM_REC_ATTEMPT, &watch, &world) &&
+        sim_world_history_discarded(world) == 0 && shrink_copy(s, &candidate)) {
         size_t row_count;
         const struct sim_history_row *rows = sim_world_history(world, &row_count);
         struct sim_script_step *script = calloc(row_count + 1, sizeof *script);
@@ -100,10 +99,9 @@ static bool try_script(struct shrink *s, bool all)
         candidate.script_count =
             script ? fill_script(&candidate, &watch, rows, row_count, s->failure.at_ns, all, script)
                    : 0;
-        good = shrink_try(s, &candidate);
+        shrink_try(s, &candidate);
     }
-    shrink_watch_release(&watch);
-    return good;
+    free(watch.records);
 }
 
 static bool is_said(const struct sim_plan *plan)
@@ -118,13 +116,12 @@ static bool is_said(const struct sim_plan *plan)
     return said;
 }
 
-bool shrink_scripts(struct shrink *s)
+void shrink_scripts(struct shrink *s)
 {
-    if (is_said(&s->best)) {
-        return false;
+    if (!is_said(&s->best)) {
+        try_script(s, false);
+        try_script(s, true);
     }
-    const bool first = try_script(s, false);
-    return try_script(s, true) || first;
 }
 
 /* ---- Simpler steps -------------------------------------------------------------------------- */
@@ -136,14 +133,13 @@ static bool same_step(const struct sim_script_step *a, const struct sim_script_s
            a->expected == b->expected;
 }
 
-static bool try_step(struct shrink *s, uint32_t index, const struct sim_script_step *step)
+static void try_step(struct shrink *s, uint32_t index, const struct sim_script_step *step)
 {
     struct sim_plan candidate;
-    if (same_step(step, &s->best.script[index]) || !shrink_copy(s, &candidate)) {
-        return false;
+    if (!same_step(step, &s->best.script[index]) && shrink_copy(s, &candidate)) {
+        candidate.script[index] = *step;
+        shrink_try(s, &candidate);
     }
-    candidate.script[index] = *step;
-    return shrink_try(s, &candidate);
 }
 
 /* The first number of a range, or else `usual`. */
@@ -153,35 +149,32 @@ static uint64_t simplest(const struct sim_argument *argument, uint64_t usual)
 }
 
 /* Simplify a step to a write of a unique value to the first key, at any node. */
-static bool simplify_step(struct shrink *s, uint32_t index)
+static void simplify_step(struct shrink *s, uint32_t index)
 {
     struct sim_script_step step = s->best.script[index];
     const struct sim_node_kind *kind = sim_plan_asked_kind(&s->best, step.client);
-    bool simpler = false;
     if (sim_operation_type(kind, SIM_WRITE)) {
         step.function = SIM_WRITE;
         step.key = 1;
         step.value = 0;
         step.expected = 0;
-        simpler = try_step(s, index, &step);
+        try_step(s, index, &step);
     }
     step = s->best.script[index];
     const struct sim_operation_type *type = sim_operation_type(kind, step.function);
     step.key = step.function == SIM_TXN ? step.key : simplest(&type->key, 1);
-    simpler = try_step(s, index, &step) || simpler;
+    try_step(s, index, &step);
     step = s->best.script[index];
     step.value = simplest(&type->value, 0);
-    simpler = try_step(s, index, &step) || simpler;
-    return simpler;
+    try_step(s, index, &step);
 }
 
-bool shrink_script(struct shrink *s)
+void shrink_script(struct shrink *s)
 {
-    bool smaller = shrink_ddmin(s, SHRINK_SCRIPT);
+    shrink_ddmin(s, SHRINK_SCRIPT);
     for (uint32_t i = 0; i < s->best.script_count && !shrink_is_over(s); i++) {
-        smaller = simplify_step(s, i) || smaller;
+        simplify_step(s, i);
     }
-    return smaller;
 }
 
 /* ---- Fewer sessions ------------------------------------------------------------------------- */
@@ -200,66 +193,49 @@ static bool has_steps(const struct sim_plan *plan, uint32_t client)
 }
 
 /* Remove clients that do nothing, except for the first `spared` ones. */
-static bool try_busy(struct shrink *s, uint32_t spared)
+static bool keep_busy(struct sim_plan *plan, uint64_t spared, uint64_t unused)
 {
-    struct sim_plan candidate;
     uint32_t map[SIM_NODES_MAX];
-    uint32_t kept = 0;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
+    uint32_t idle = 0;
+    for (uint32_t i = 0, kept = 0; i < plan->node_count; i++) {
+        map[i] = plan->nodes[i].kind || has_steps(plan, i) || idle++ < spared ? kept++ : SIM_NOBODY;
     }
-    for (uint32_t i = 0; i < candidate.node_count; i++) {
-        bool stays = candidate.nodes[i].kind || has_steps(&candidate, i);
-        if (!stays && spared > 0) {
-            stays = true;
-            spared--;
-        }
-        map[i] = stays ? kept++ : SIM_NOBODY;
-    }
-    if (kept == candidate.node_count) {
-        sim_plan_release(&candidate);
-        return false;
-    }
-    shrink_renumber(&candidate, map);
-    return shrink_try(s, &candidate);
+    shrink_renumber(plan, map);
+    return idle > spared;
 }
 
 /* An idle client may be needed to test whether the cluster still responds. */
 static bool drop_idle(struct shrink *s)
 {
-    return try_busy(s, 0) || try_busy(s, 1);
+    return shrink_change(s, keep_busy, 0, 0) || shrink_change(s, keep_busy, 1, 0);
 }
 
-static bool hand_over(struct shrink *s, uint32_t from, uint32_t to)
+static bool hand_over(struct sim_plan *plan, uint64_t from, uint64_t to)
 {
-    struct sim_plan candidate;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    for (uint32_t i = 0; i < candidate.script_count; i++) {
-        if (candidate.script[i].client == from) {
-            candidate.script[i].client = to;
+    for (uint32_t i = 0; i < plan->script_count; i++) {
+        if (plan->script[i].client == from) {
+            plan->script[i].client = (uint32_t)to;
         }
     }
-    return shrink_try(s, &candidate);
+    return true;
 }
 
-bool shrink_sessions(struct shrink *s)
+void shrink_sessions(struct shrink *s)
 {
-    bool smaller = drop_idle(s);
+    drop_idle(s);
     uint32_t first = 0;
     while (first < s->best.node_count && s->best.nodes[first].kind) {
         first++;
     }
     for (uint32_t from = s->best.node_count; from-- > first + 1 && !shrink_is_over(s);) {
-        bool gone = false;
-        for (uint32_t to = first; !gone && to < from; to++) {
+        for (uint32_t to = first; to < from; to++) {
             const bool same = s->best.nodes[from].group == s->best.nodes[to].group;
-            gone = same && hand_over(s, from, to);
+            if (same && shrink_change(s, hand_over, from, to)) {
+                drop_idle(s);
+                break;
+            }
         }
-        smaller = (gone && drop_idle(s)) || smaller;
     }
-    return smaller;
 }
 
 /* ---- Operations drawn at random ------------------------------------------------------------- */
@@ -270,72 +246,55 @@ bool shrink_sessions(struct shrink *s)
 #define WORKLOAD_LUCK 20
 #define OPERATIONS_MAX 64 /* More than that are not worth counting. */
 
-static bool try_sessions(struct shrink *s, uint32_t workload, uint32_t count)
+static bool keep_sessions(struct sim_plan *plan, uint64_t workload, uint64_t count)
 {
-    struct sim_plan candidate;
     uint32_t map[SIM_NODES_MAX];
-    uint32_t kept = 0;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    const struct sim_workload *w = &candidate.workloads[workload];
-    for (uint32_t i = 0; i < candidate.node_count; i++) {
+    const struct sim_workload *w = &plan->workloads[workload];
+    for (uint32_t i = 0, kept = 0; i < plan->node_count; i++) {
         const bool gone = i >= w->first_client + count && i < w->first_client + w->client_count;
         map[i] = gone ? SIM_NOBODY : kept++;
     }
-    shrink_renumber(&candidate, map);
-    return shrink_try(s, &candidate);
+    shrink_renumber(plan, map);
+    return true;
 }
 
-static bool try_operations(struct shrink *s, uint32_t workload, uint64_t operations)
+static bool limit_operations(struct sim_plan *plan, uint64_t workload, uint64_t operations)
 {
-    struct sim_plan candidate;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    candidate.workloads[workload].operations = operations;
-    return shrink_try(s, &candidate);
+    plan->workloads[workload].operations = operations;
+    return true;
 }
 
 /* One session, or at least half of them, again and again. */
-static bool fewer_sessions(struct shrink *s, uint32_t workload)
+static void fewer_sessions(struct shrink *s, uint32_t workload)
 {
-    bool smaller = false;
     uint32_t count;
     while ((count = s->best.workloads[workload].client_count) > 1 && !shrink_is_over(s)) {
-        if (!try_sessions(s, workload, 1) && (count < 4 || !try_sessions(s, workload, count / 2))) {
+        if (!shrink_change(s, keep_sessions, workload, 1) &&
+            (count < 4 || !shrink_change(s, keep_sessions, workload, count / 2))) {
             break;
         }
-        smaller = true;
     }
-    return smaller;
 }
 
-static bool fewer_operations(struct shrink *s, uint32_t workload)
+static void fewer_operations(struct shrink *s, uint32_t workload)
 {
     for (uint64_t count = 1; count <= OPERATIONS_MAX && count < s->failure.operations; count *= 2) {
         const uint64_t limit = s->best.workloads[workload].operations;
-        if (shrink_is_over(s) || (limit && limit <= count)) {
-            return false;
-        }
-        if (try_operations(s, workload, count)) {
-            return true;
+        if ((limit && limit <= count) || shrink_change(s, limit_operations, workload, count)) {
+            return;
         }
     }
-    return false;
 }
 
-bool shrink_workloads(struct shrink *s)
+void shrink_workloads(struct shrink *s)
 {
     const uint32_t luck = s->luck;
-    bool smaller = false;
     s->luck = WORKLOAD_LUCK;
     for (uint32_t i = 0; i < s->best.workload_count; i++) {
         if (!s->best.workloads[i].scripted) {
-            smaller = fewer_operations(s, i) || smaller;
-            smaller = fewer_sessions(s, i) || smaller;
+            fewer_operations(s, i);
+            fewer_sessions(s, i);
         }
     }
     s->luck = luck;
-    return smaller;
 }

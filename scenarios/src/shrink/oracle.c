@@ -238,6 +238,19 @@ bool shrink_try(struct shrink *s, struct sim_plan *candidate)
     return true;
 }
 
+bool shrink_change(struct shrink *s, shrink_change_fn change, uint64_t a, uint64_t b)
+{
+    struct sim_plan candidate;
+    if (!shrink_copy(s, &candidate)) {
+        return false;
+    }
+    if (!change(&candidate, a, b)) {
+        sim_plan_release(&candidate);
+        return false;
+    }
+    return shrink_try(s, &candidate);
+}
+
 /* ---- The first ------------------------------------------------------------------------------ */
 
 /* All bounds but the one that is to stay violated. */

@@ -1,6 +1,8 @@
 /* The order of the passes. What makes runs short comes first; every round tries more other seeds
  * for a change that does not fail with its own, since removing something changes the random
  * outcomes of the rest. */
+#include <stdlib.h>
+
 #include "scenarios/src/shrink/shrink.h"
 
 void shrink_size(const struct sim_plan *plan, const struct shrink_failure *failure,
@@ -24,7 +26,7 @@ void shrink_measure(struct shrink *s)
     if (shrink_watch(s, 0, &watch, &world)) {
         (void)sim_world_faults(world, &faults);
     }
-    shrink_watch_release(&watch);
+    free(watch.records);
     shrink_size(&s->best, &s->failure, &s->before);
     s->before.faults = (uint32_t)faults;
 }
@@ -66,7 +68,7 @@ static bool try_checks(struct shrink *s, uint32_t healing, uint64_t settle_ns)
 
 /* Keep only the target's check, and those checks that heal the cluster at the end of the run
  * without which it does not fail. */
-static bool only_target(struct shrink *s)
+static void only_target(struct shrink *s)
 {
     const uint64_t settle_ns = s->best.settle_ns;
     const uint32_t target = shrink_target_of(s, &s->best)->check;
@@ -75,21 +77,21 @@ static bool only_target(struct shrink *s)
     present &= target == SIM_CHECK_LIVENESS      ? ~(uint32_t)HEALS_LIVENESS
                : target == SIM_CHECK_CONVERGENCE ? ~(uint32_t)HEALS_CONVERGENCE
                                                  : HEALS_ALL;
-    if (try_checks(s, 0, 0)) {
-        return true;
+    bool kept = try_checks(s, 0, 0);
+    for (uint32_t healing = 0; !kept && healing <= HEALS_ALL && settle_ns > 0; healing++) {
+        kept = (healing & ~present) == 0 && try_checks(s, healing, settle_ns);
     }
-    for (uint32_t healing = 0; healing <= HEALS_ALL && settle_ns > 0; healing++) {
-        if ((healing & ~present) == 0 && try_checks(s, healing, settle_ns)) {
-            return true;
-        }
-    }
-    return false;
 }
 
-static bool pass(struct shrink *s, const char *name, bool (*run)(struct shrink *s))
+/* True if the pass has kept a change. */
+static bool pass(struct shrink *s, const char *name, void (*run)(struct shrink *s))
 {
+    const uint64_t kept = s->kept;
     s->pass = name;
-    return !shrink_is_over(s) && run(s);
+    if (!shrink_is_over(s)) {
+        run(s);
+    }
+    return s->kept > kept;
 }
 
 static bool round_of_passes(struct shrink *s)
@@ -97,7 +99,9 @@ static bool round_of_passes(struct shrink *s)
     bool smaller = pass(s, "clients", shrink_scripts);
     smaller = pass(s, "operations", shrink_script) || smaller;
     smaller = pass(s, "faults", shrink_faults) || smaller;
-    smaller = pass(s, "clients", shrink_sessions) || smaller;
+    /* Steps that move to another client count only if a client goes. */
+    const uint32_t node_count = s->best.node_count;
+    smaller = (pass(s, "clients", shrink_sessions) && s->best.node_count < node_count) || smaller;
     smaller = pass(s, "nodes", shrink_nodes) || smaller;
     smaller = pass(s, "settings", shrink_knobs) || smaller;
     return pass(s, "time", shrink_time) || smaller;
@@ -152,6 +156,16 @@ static bool start_with(struct shrink *s, uint64_t seed)
     return shrink_try(s, &candidate);
 }
 
+/* Exchange the best of `s` for that of the branch, and write it. */
+static void shrink_take(struct shrink *s, struct shrink *branch)
+{
+    const struct sim_plan old = s->best;
+    s->best = branch->best;
+    s->failure = branch->failure;
+    branch->best = old;
+    (void)shrink_write(s);
+}
+
 /* Some failures depend on many coincidences of their run, and stay large. With another seed of the
  * same scenario, the same check may fail for simpler reasons. */
 static void start_elsewhere(struct shrink *s)
@@ -183,7 +197,8 @@ void shrink_all(struct shrink *s)
     }
     rounds(s, 10);
     rounds(s, 30);
-    if (pass(s, "messages", shrink_fates)) {
+    s->pass = "messages";
+    if (shrink_fates(s)) {
         rounds(s, 10); /* With deterministic links, more may be removed. */
     }
     s->luck = 10;
@@ -203,15 +218,6 @@ bool shrink_branch(struct shrink *s, struct shrink *branch)
     branch->out = NULL;
     branch->best = (struct sim_plan){.seed = 0};
     return shrink_copy(s, &branch->best);
-}
-
-void shrink_take(struct shrink *s, struct shrink *branch)
-{
-    const struct sim_plan old = s->best;
-    s->best = branch->best;
-    s->failure = branch->failure;
-    branch->best = old;
-    (void)shrink_write(s);
 }
 
 void shrink_join(struct shrink *s, struct shrink *branch, bool keep)

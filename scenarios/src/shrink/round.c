@@ -1,4 +1,5 @@
 /* Round times: to seconds if possible, else to halves, tenths and thousandths. */
+#include "scenarios/src/load/load.h"
 #include "scenarios/src/shrink/shrink.h"
 
 static const uint64_t units_ns[] = {SIM_S,       500 * SIM_MS, 100 * SIM_MS, 50 * SIM_MS,
@@ -36,19 +37,6 @@ static uint64_t *moment(struct sim_plan *plan, uint32_t index)
     return &plan->fates[index - plan->script_count].delay_ns;
 }
 
-/* Steps are in the order of their times. */
-static void sort_script(struct sim_plan *plan)
-{
-    for (uint32_t i = 1; i < plan->script_count; i++) {
-        const struct sim_script_step step = plan->script[i];
-        uint32_t k = i;
-        for (; k > 0 && plan->script[k - 1].at_ns > step.at_ns; k--) {
-            plan->script[k] = plan->script[k - 1];
-        }
-        plan->script[k] = step;
-    }
-}
-
 /* Round all times to a unit at once; true if they now are multiples of it. */
 static bool try_all(struct shrink *s, uint64_t unit_ns)
 {
@@ -65,7 +53,7 @@ static bool try_all(struct shrink *s, uint64_t unit_ns)
             changed = true;
         }
     }
-    sort_script(&candidate);
+    load_script_order(&candidate);
     if (!changed) {
         sim_plan_release(&candidate);
         return true;
@@ -73,15 +61,11 @@ static bool try_all(struct shrink *s, uint64_t unit_ns)
     return shrink_try(s, &candidate);
 }
 
-static bool try_moment(struct shrink *s, uint32_t index, uint64_t ns)
+static bool set_moment(struct sim_plan *plan, uint64_t index, uint64_t ns)
 {
-    struct sim_plan candidate;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    *moment(&candidate, index) = ns;
-    sort_script(&candidate);
-    return shrink_try(s, &candidate);
+    *moment(plan, (uint32_t)index) = ns;
+    load_script_order(plan);
+    return true;
 }
 
 /* Round one time to the coarsest unit that works: to the nearest multiple, or the one on the other
@@ -93,9 +77,10 @@ static void round_one(struct shrink *s, uint32_t index)
         const uint64_t near_ns = rounded(ns, units_ns[u]);
         const uint64_t far_ns = near_ns > ns ? near_ns - units_ns[u] : near_ns + units_ns[u];
         const bool never = is_length(&s->best, index);
-        if (ns == near_ns || (!(never && near_ns == 0) && try_moment(s, index, near_ns)) ||
+        if (ns == near_ns ||
+            (!(never && near_ns == 0) && shrink_change(s, set_moment, index, near_ns)) ||
             (!(never && far_ns == 0) && far_ns < 2 * ns + 10 * SIM_MS &&
-             try_moment(s, index, far_ns))) {
+             shrink_change(s, set_moment, index, far_ns))) {
             return;
         }
     }
@@ -103,19 +88,14 @@ static void round_one(struct shrink *s, uint32_t index)
 
 /* ---- Latencies and the end ------------------------------------------------------------------ */
 
-static void round_latencies(struct shrink *s, uint64_t unit_ns)
+static bool round_latencies(struct sim_plan *plan, uint64_t unit_ns, uint64_t unused)
 {
-    struct sim_plan candidate;
     bool changed = false;
-    if (!shrink_copy(s, &candidate)) {
-        return;
-    }
-    for (uint32_t i = 0; i < candidate.fault_count + candidate.link_count; i++) {
-        struct sim_dist *dist =
-            i < candidate.fault_count
-                ? &candidate.faults[i].link.knobs.latency
-                : &candidate.links[i - candidate.fault_count].change.knobs.latency;
-        const bool link = i >= candidate.fault_count || candidate.faults[i].kind == SIM_FAULT_LINK;
+    for (uint32_t i = 0; i < plan->fault_count + plan->link_count; i++) {
+        struct sim_dist *dist = i < plan->fault_count
+                                    ? &plan->faults[i].link.knobs.latency
+                                    : &plan->links[i - plan->fault_count].change.knobs.latency;
+        const bool link = i >= plan->fault_count || plan->faults[i].kind == SIM_FAULT_LINK;
         const uint64_t round_ns = rounded(dist->a, unit_ns);
         if (link && dist->kind == SIM_DIST_CONSTANT && dist->cap == 0 && round_ns &&
             round_ns != dist->a) {
@@ -123,11 +103,7 @@ static void round_latencies(struct shrink *s, uint64_t unit_ns)
             dist->a = round_ns;
         }
     }
-    if (changed) {
-        (void)shrink_try(s, &candidate);
-    } else {
-        sim_plan_release(&candidate);
-    }
+    return changed;
 }
 
 /* A duration that ends soon after the failure; one after which progress is demanded may be longer
@@ -137,53 +113,40 @@ static void round_duration(struct shrink *s)
     const bool demand = s->best.settle_ns > 0;
     const uint64_t end_ns = demand ? s->best.duration_ns : s->failure.at_ns + 1;
     for (size_t u = 0; u < UNITS && !shrink_is_over(s); u++) {
-        struct sim_plan candidate;
         const uint64_t round_ns = (end_ns + units_ns[u] - 1) / units_ns[u] * units_ns[u];
         if (round_ns > (demand ? 2 : 1) * end_ns + end_ns / 4) {
             continue;
         }
-        if (round_ns == s->best.duration_ns || !shrink_copy(s, &candidate)) {
-            return;
-        }
-        candidate.duration_ns = round_ns;
-        if (shrink_try(s, &candidate)) {
+        if (round_ns == s->best.duration_ns || shrink_change(s, shrink_set_duration, round_ns, 0)) {
             return;
         }
     }
 }
 
-static void smallest_seed(struct shrink *s)
+static bool set_seed(struct sim_plan *plan, uint64_t seed, uint64_t unused)
 {
-    for (uint64_t seed = 1; seed <= 20 && seed < s->best.seed; seed++) {
-        struct sim_plan candidate;
-        if (!shrink_copy(s, &candidate)) {
-            return;
-        }
-        candidate.seed = seed;
-        if (shrink_try(s, &candidate)) {
-            return;
-        }
-    }
+    plan->seed = seed;
+    return true;
 }
 
-bool shrink_round(struct shrink *s)
+void shrink_round(struct shrink *s)
 {
-    const uint64_t kept = s->kept;
     for (size_t u = 0; u < UNITS && !shrink_is_over(s); u++) {
         if (try_all(s, units_ns[u])) {
             break;
         }
     }
     for (size_t u = 0; u < UNITS && !shrink_is_over(s); u++) {
-        round_latencies(s, units_ns[u]);
+        shrink_change(s, round_latencies, units_ns[u], 0);
     }
     for (uint32_t i = 0; i < moment_count(&s->best); i++) {
         round_one(s, i);
     }
     const uint32_t luck = s->luck;
     s->luck = 0;
-    smallest_seed(s);
+    for (uint64_t seed = 1; seed <= 20 && seed < s->best.seed; seed++) {
+        shrink_change(s, set_seed, seed, 0);
+    }
     round_duration(s);
     s->luck = luck;
-    return s->kept > kept;
 }

@@ -77,6 +77,10 @@ const struct sim_plan_check *shrink_target_of(const struct shrink *s, const stru
  * and is written to the file. False: the best is unchanged. */
 bool shrink_try(struct shrink *s, struct sim_plan *candidate);
 
+/* Try a copy of the best with a change, which returns false if it finds nothing to change. */
+typedef bool (*shrink_change_fn)(struct sim_plan *plan, uint64_t a, uint64_t b);
+bool shrink_change(struct shrink *s, shrink_change_fn change, uint64_t a, uint64_t b);
+bool shrink_set_duration(struct sim_plan *plan, uint64_t duration_ns, uint64_t unused);
 /* Write the best to the file. False: s->problem says why not. */
 bool shrink_write(struct shrink *s);
 
@@ -95,6 +99,9 @@ bool shrink_is_over(const struct shrink *s);
 /* Does it have a selector whose nodes are known only during the run? */
 bool shrink_moves(const struct sim_selection *selection);
 
+/* Reset the knobs that a change leaves out to their defaults, as the loader has them. */
+void shrink_reset_unused(struct sim_link_change *change);
+
 struct shrink_watch {
     struct sim_record *records;
     size_t count;
@@ -102,10 +109,9 @@ struct shrink_watch {
 };
 
 /* Run the best again up to its failure and keep records of `kinds` (a bit set). The world is good
- * until the next run. False if there is no memory. To be released. */
+ * until the next run. False if there is no memory. The caller frees the records. */
 SIM_NODISCARD bool shrink_watch(struct shrink *s, uint32_t kinds, struct shrink_watch *watch,
                                 struct sim_world **world);
-void shrink_watch_release(struct shrink_watch *watch);
 
 /* ---- ddmin.c -------------------------------------------------------------------------------- */
 
@@ -123,26 +129,24 @@ void shrink_remove(struct sim_plan *plan, enum shrink_list list, uint32_t first,
 /* Make a copy of `s` for attempts that may fail; it writes no file. False if there is no memory, or
  * if shrinking must stop. */
 SIM_NODISCARD bool shrink_branch(struct shrink *s, struct shrink *branch);
-/* Exchange the best of `s` for that of the branch, and write it. */
-void shrink_take(struct shrink *s, struct shrink *branch);
 /* End a branch, whether its best was taken or not; its steps count against the budget. */
 void shrink_join(struct shrink *s, struct shrink *branch, bool keep);
 
-/* ---- The passes: each true if something became smaller -------------------------------------- */
+/* ---- The passes ----------------------------------------------------------------------------- */
 
-bool shrink_concrete(struct shrink *s);  /* Faults as they happened, instead of drawn at random. */
-bool shrink_leap(struct shrink *s);      /* Only the last stretch before the failure. */
-bool shrink_workloads(struct shrink *s); /* Fewer random operations, by fewer sessions. */
-bool shrink_scripts(struct shrink *s);   /* Operations one by one, instead of drawn at random. */
-bool shrink_faults(struct shrink *s);
-bool shrink_script(struct shrink *s);
-bool shrink_sessions(struct shrink *s);
-bool shrink_nodes(struct shrink *s);
-bool shrink_knobs(struct shrink *s);
-bool shrink_time(struct shrink *s);
+void shrink_concrete(struct shrink *s);  /* Faults as they happened, instead of drawn at random. */
+void shrink_leap(struct shrink *s);      /* Only the last stretch before the failure. */
+void shrink_workloads(struct shrink *s); /* Fewer random operations, by fewer sessions. */
+void shrink_scripts(struct shrink *s);   /* Operations one by one, instead of drawn at random. */
+void shrink_faults(struct shrink *s);
+void shrink_script(struct shrink *s);
+void shrink_sessions(struct shrink *s);
+void shrink_nodes(struct shrink *s);
+void shrink_knobs(struct shrink *s);
+void shrink_time(struct shrink *s);
 bool shrink_fates(struct shrink *s); /* Messages with a fate, instead of links with chance. */
-bool shrink_round(struct shrink *s); /* Times as people write them. */
-bool shrink_tidy(struct shrink *s);  /* Simpler ways to express the same. */
+void shrink_round(struct shrink *s); /* Times as people write them. */
+void shrink_tidy(struct shrink *s);  /* Simpler ways to express the same. */
 
 /* Keep only the nodes that `map` gives a new number; the others are SIM_NOBODY. Everything that
  * concerns only removed nodes is removed, too. */

@@ -22,7 +22,7 @@ static uint64_t next_event(const struct sim_plan *plan, uint64_t time_ns)
 }
 
 /* Move everything from `from_ns` on to an earlier time. */
-static void pull(struct sim_plan *plan, uint64_t from_ns, uint64_t by_ns)
+static bool pull(struct sim_plan *plan, uint64_t from_ns, uint64_t by_ns)
 {
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         struct sim_fault *f = &plan->faults[i];
@@ -35,6 +35,13 @@ static void pull(struct sim_plan *plan, uint64_t from_ns, uint64_t by_ns)
     for (uint32_t i = 0; i < plan->script_count; i++) {
         plan->script[i].at_ns -= plan->script[i].at_ns >= from_ns ? by_ns : 0;
     }
+    return true;
+}
+
+bool shrink_set_duration(struct sim_plan *plan, uint64_t duration_ns, uint64_t unused)
+{
+    plan->duration_ns = duration_ns;
+    return true;
 }
 
 #define GAP_MIN_NS (20 * SIM_MS) /* Shorter gaps are left alone. */
@@ -44,12 +51,7 @@ static bool shorten_gap(struct shrink *s, uint64_t begin_ns, uint64_t end_ns)
 {
     const uint64_t gap_ns = end_ns - begin_ns;
     for (uint32_t quarters = 4; quarters > 0 && gap_ns > GAP_MIN_NS; quarters /= 2) {
-        struct sim_plan candidate;
-        if (!shrink_copy(s, &candidate)) {
-            return false;
-        }
-        pull(&candidate, end_ns, gap_ns / 4 * quarters);
-        if (shrink_try(s, &candidate)) {
+        if (shrink_change(s, pull, end_ns, gap_ns / 4 * quarters)) {
             return true;
         }
     }
@@ -58,7 +60,7 @@ static bool shorten_gap(struct shrink *s, uint64_t begin_ns, uint64_t end_ns)
 
 /* For a stuck cluster, the time after the last event can be cut to the little that it takes to get
  * stuck. */
-static bool shorten_tail(struct shrink *s)
+static void shorten_tail(struct shrink *s)
 {
     uint64_t last_ns = 0;
     uint64_t next_ns;
@@ -67,31 +69,24 @@ static bool shorten_tail(struct shrink *s)
     }
     for (uint64_t tail_ns = SIM_S / 2; last_ns + tail_ns < s->best.duration_ns / 4 * 3;
          tail_ns *= 2) {
-        struct sim_plan candidate;
-        if (!shrink_copy(s, &candidate)) {
-            return false;
-        }
-        candidate.duration_ns = last_ns + tail_ns;
-        if (shrink_try(s, &candidate)) {
-            return true;
+        if (shrink_change(s, shrink_set_duration, last_ns + tail_ns, 0)) {
+            return;
         }
     }
-    return false;
 }
 
-bool shrink_time(struct shrink *s)
+void shrink_time(struct shrink *s)
 {
-    bool smaller = s->best.settle_ns > 0 && shorten_tail(s);
+    if (s->best.settle_ns > 0) {
+        shorten_tail(s);
+    }
     uint64_t begin_ns = 0;
     uint64_t end_ns;
     while ((end_ns = next_event(&s->best, begin_ns + 1)) != SIM_NEVER && !shrink_is_over(s)) {
-        if (shorten_gap(s, begin_ns, end_ns)) {
-            smaller = true;
-        } else {
+        if (!shorten_gap(s, begin_ns, end_ns)) {
             begin_ns = end_ns;
         }
     }
-    return smaller;
 }
 
 /* ---- Leaps ---------------------------------------------------------------------------------- */
@@ -127,7 +122,7 @@ static void forget_fault(struct sim_fault *f, uint64_t from_ns)
     }
 }
 
-static void forget_before(struct sim_plan *plan, uint64_t from_ns)
+static bool forget_before(struct sim_plan *plan, uint64_t from_ns, uint64_t unused)
 {
     const uint64_t shift_ns = from_ns - WARM_UP_NS;
     for (uint32_t i = plan->fault_count; i-- > 0;) {
@@ -152,6 +147,7 @@ static void forget_before(struct sim_plan *plan, uint64_t from_ns)
                                              : 1;
     }
     plan->duration_ns -= shift_ns;
+    return true;
 }
 
 /* The end of the relevant part: the failure, or the time from which progress is demanded. */
@@ -165,30 +161,22 @@ static bool leap(struct shrink *s, uint64_t steps_max)
     const uint64_t end_ns = end_of(s);
     for (uint64_t stretch_ns = STRETCH_MIN_NS; stretch_ns + WARM_UP_NS < end_ns / 4 * 3;
          stretch_ns *= 2) {
-        struct sim_plan candidate;
-        if (s->steps > steps_max || !shrink_copy(s, &candidate)) {
-            return false;
-        }
-        forget_before(&candidate, end_ns - stretch_ns);
-        if (shrink_try(s, &candidate)) {
+        if (s->steps <= steps_max && shrink_change(s, forget_before, end_ns - stretch_ns, 0)) {
             return true;
         }
     }
     return false;
 }
 
-bool shrink_leap(struct shrink *s)
+void shrink_leap(struct shrink *s)
 {
     const uint32_t luck = s->luck;
     const uint64_t steps_max = s->steps + s->budget / LEAP_SHARE;
-    bool smaller = false;
     if (s->best.swarm_count > 0) {
-        return false; /* Random faults have no times that could be removed. */
+        return; /* Random faults have no times that could be removed. */
     }
     s->luck = LEAP_LUCK;
     while (leap(s, steps_max)) {
-        smaller = true;
     }
     s->luck = luck;
-    return smaller;
 }

@@ -5,11 +5,7 @@
 
 #include "scenarios/src/shrink/shrink.h"
 #include "scenarios/src/write/write.h"
-
-static const char *plural(uint64_t count)
-{
-    return count == 1 ? "" : "s";
-}
+#include "sim/base/text.h"
 
 /* "3 nodes, 2 faults, 1 fate and 4 operations", without what there is none of. */
 static void size_words(const struct shrink_size *size, char *text, size_t text_size)
@@ -25,28 +21,16 @@ static void size_words(const struct shrink_size *size, char *text, size_t text_s
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         left += parts[i].count > 0;
     }
-    int used = 0;
     text[0] = '\0';
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (parts[i].count > 0) {
             left--;
-            used += snprintf(text + used, text_size - (size_t)used, "%" PRIu64 " %s%s%s",
-                             parts[i].count, parts[i].name, plural(parts[i].count),
-                             left > 1    ? ", "
-                             : left == 1 ? " and "
-                                         : "");
+            sim_append(text, text_size, "%" PRIu64 " %s%s%s", parts[i].count, parts[i].name,
+                       SIM_PLURAL(parts[i].count),
+                       left > 1    ? ", "
+                       : left == 1 ? " and "
+                                   : "");
         }
-    }
-}
-
-static void write_title(const struct shrink *s, const struct shrink_failure *failure, char *text,
-                        size_t text_size)
-{
-    const char *name = s->target.check.text;
-    if (s->target.verdict == SIM_STUCK) {
-        (void)snprintf(text, text_size, "%s: stuck after the faults have healed", name);
-    } else {
-        (void)snprintf(text, text_size, "%s: %s", name, failure->detail);
     }
 }
 
@@ -57,17 +41,14 @@ static void write_source(const struct shrink *s, char *text, size_t text_size)
     char was[160];
     size_words(&s->before, was, sizeof was);
     const char *file = s->original->file;
-    int used = snprintf(text, text_size, "Shrunk from %.300s, seed %" PRIu64,
-                        file[0] == '/' ? strrchr(file, '/') + 1 : file, s->original_seed);
-    for (size_t i = 0; i < s->set_count; i++) {
-        used += snprintf(text + used, text_size - (size_t)used, ", --set %.120s", s->sets[i]);
-        if (used > (int)text_size / 2) {
-            break;
-        }
+    (void)snprintf(text, text_size, "Shrunk from %.300s, seed %" PRIu64,
+                   file[0] == '/' ? strrchr(file, '/') + 1 : file, s->original_seed);
+    for (size_t i = 0; i < s->set_count && strlen(text) <= text_size / 2; i++) {
+        sim_append(text, text_size, ", --set %.120s", s->sets[i]);
     }
-    used += snprintf(text + used, text_size - (size_t)used, " (%s)", was);
+    sim_append(text, text_size, " (%s)", was);
     if (s->original->source) {
-        (void)snprintf(text + used, text_size - (size_t)used, "; %.600s", s->original->source);
+        sim_append(text, text_size, "; %.600s", s->original->source);
     }
 }
 
@@ -82,7 +63,9 @@ char *shrink_text(struct shrink *s, struct sim_plan *plan, const struct shrink_f
     const struct sim_plan_check *target = shrink_target_of(s, plan);
     shrink_size(plan, failure, &size);
     size_words(&size, is, sizeof is);
-    write_title(s, failure, title, sizeof title);
+    (void)snprintf(title, sizeof title, "%s: %s", s->target.check.text,
+                   s->target.verdict == SIM_STUCK ? "stuck after the faults have healed"
+                                                  : failure->detail);
     write_source(s, source, sizeof source);
     (void)snprintf(why, sizeof why, "%.200s This violation needs %s.",
                    sim_check_info(plan, target->group, target->check).summary, is);
@@ -102,7 +85,7 @@ char *shrink_text(struct shrink *s, struct sim_plan *plan, const struct shrink_f
 /* ---- Faults --------------------------------------------------------------------------------- */
 
 /* In the order of their times. */
-static bool sort_faults(struct sim_plan *plan)
+static bool sort_faults(struct sim_plan *plan, uint64_t a, uint64_t b)
 {
     bool changed = false;
     for (uint32_t i = 1; i < plan->fault_count; i++) {
@@ -118,7 +101,7 @@ static bool sort_faults(struct sim_plan *plan)
 }
 
 /* A link fault that lasts for the whole run becomes a property of the topology. */
-static bool links_into_topology(struct sim_plan *plan)
+static bool links_into_topology(struct sim_plan *plan, uint64_t a, uint64_t b)
 {
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         const struct sim_fault f = plan->faults[i];
@@ -142,7 +125,7 @@ static bool links_into_topology(struct sim_plan *plan)
 }
 
 /* Round a share, if possible to 0 or 100 %. */
-static bool round_loss(struct sim_plan *plan, uint32_t ppm)
+static bool round_loss(struct sim_plan *plan, uint64_t ppm, uint64_t unused)
 {
     bool changed = false;
     for (uint32_t i = 0; i < plan->fault_count + plan->link_count; i++) {
@@ -160,7 +143,7 @@ static bool round_loss(struct sim_plan *plan, uint32_t ppm)
 /* ---- Clients -------------------------------------------------------------------------------- */
 
 /* Restore the default number of attempts. */
-static bool standard_attempts(struct sim_plan *plan)
+static bool standard_attempts(struct sim_plan *plan, uint64_t a, uint64_t b)
 {
     bool changed = false;
     for (uint32_t i = 0; i < plan->workload_count; i++) {
@@ -172,48 +155,18 @@ static bool standard_attempts(struct sim_plan *plan)
 
 /* ---- Together ------------------------------------------------------------------------------- */
 
-static bool try_plan(struct shrink *s, bool (*change)(struct sim_plan *plan))
-{
-    struct sim_plan candidate;
-    if (!shrink_copy(s, &candidate)) {
-        return false;
-    }
-    if (!change(&candidate)) {
-        sim_plan_release(&candidate);
-        return false;
-    }
-    return shrink_try(s, &candidate);
-}
-
-static bool try_loss(struct shrink *s)
+void shrink_tidy(struct shrink *s)
 {
     static const uint32_t shares[] = {1000000, 500000, 100000, 50000, 20000, 10000};
-    for (size_t i = 0; i < sizeof shares / sizeof *shares; i++) {
-        struct sim_plan candidate;
-        if (!shrink_copy(s, &candidate)) {
-            return false;
-        }
-        if (!round_loss(&candidate, shares[i])) {
-            sim_plan_release(&candidate);
-            return false;
-        }
-        if (shrink_try(s, &candidate)) {
-            return true;
-        }
+    /* If the cluster must start, more loss is a new cause. */
+    for (size_t i = 0; !s->starts && i < sizeof shares / sizeof *shares; i++) {
+        shrink_change(s, round_loss, shares[i], 0);
     }
-    return false;
-}
-
-bool shrink_tidy(struct shrink *s)
-{
-    bool changed = !s->starts && try_loss(s); /* More loss is a new cause. */
-    while (try_plan(s, links_into_topology)) {
-        changed = true;
+    while (shrink_change(s, links_into_topology, 0, 0)) {
     }
-    changed = try_plan(s, sort_faults) || changed;
+    shrink_change(s, sort_faults, 0, 0);
     const uint32_t luck = s->luck;
     s->luck = 0;
-    changed = try_plan(s, standard_attempts) || changed;
+    shrink_change(s, standard_attempts, 0, 0);
     s->luck = luck;
-    return changed;
 }
