@@ -130,9 +130,7 @@ struct example *examples_find(const struct lab *lab, uint32_t cell)
     struct example *examples = calloc(sim_model_count, sizeof *examples);
     struct scenario scenario;
     struct runner runner = {0};
-    if (scenario_load(&scenario, lab->file, lab->cells[cell].sets,
-                      lab->sets->count + lab->axis_count) == SIM_OK &&
-        examples && runner_init(&runner, &scenario.plan)) {
+    if (lab_load(lab, cell, &scenario) && examples && runner_init(&runner, &scenario.plan)) {
         for (uint64_t seed = 0; seed < lab_seed_count(lab) && !lab->interrupted; seed++) {
             search_seed(lab, cell, seed, &runner, &scenario.plan, examples);
         }

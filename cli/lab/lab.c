@@ -25,40 +25,53 @@ static size_t value_length(const char *text)
     return i;
 }
 
-bool lab_parse_axis(const char *text, struct scenario_axis *axis)
+bool lab_parse_axis(const char *text, cJSON *axes)
 {
     const char *equals = strchr(text, '=');
-    *axis = (struct scenario_axis){.path = NULL};
     if (!equals || equals == text || !equals[1]) {
         return errors_add("--vary: expected PATH=VALUE,VALUE, such as "
                           "nodes[0].config.pre_vote=true,false; got '%s'",
                           text);
     }
-    axis->path = strndup(text, (size_t)(equals - text));
-    axis->values = calloc(strlen(equals), sizeof *axis->values);
-    bool good = axis->path && axis->values;
+    char *path = strndup(text, (size_t)(equals - text));
+    cJSON *axis = cJSON_AddArrayToObject(axes, path);
+    free(path);
+    bool good = true;
     for (const char *at = equals + 1; good && *at;) {
         const size_t length = value_length(at);
-        axis->values[axis->value_count] = strndup(at, length);
-        good = axis->values[axis->value_count++] != NULL;
+        char *value = strndup(at, length);
+        good = cJSON_AddItemToArray(axis, cJSON_CreateString(value));
+        free(value);
         at += length + (at[length] == ',');
     }
     return good || errors_no_memory();
 }
 
+const cJSON *lab_axis(const struct lab *lab, uint32_t axis)
+{
+    return cJSON_GetArrayItem(lab->axes, (int)axis);
+}
+
+bool lab_load(const struct lab *lab, uint32_t cell, struct scenario *scenario)
+{
+    const size_t count = lab->sets->count + lab->axis_count;
+    return scenario_load(scenario, lab->file, lab->cells[cell].sets, count) == SIM_OK;
+}
+
 const char *lab_value(const struct lab *lab, uint32_t cell, uint32_t axis)
 {
     for (uint32_t i = lab->axis_count; i-- > axis + 1;) {
-        cell /= lab->axes[i].value_count;
+        cell /= (uint32_t)cJSON_GetArraySize(lab_axis(lab, i));
     }
-    return lab->axes[axis].values[cell % lab->axes[axis].value_count];
+    const cJSON *values = lab_axis(lab, axis);
+    return cJSON_GetArrayItem(values, (int)cell % cJSON_GetArraySize(values))->valuestring;
 }
 
 const char *lab_system_text(const struct lab *lab, uint32_t cell, const char *key)
 {
     const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(lab->tree, "system"));
     for (uint32_t i = 0; i < lab->axis_count; i++) {
-        name = strcmp(lab->axes[i].path, "system") == 0 ? lab_value(lab, cell, i) : name;
+        name = strcmp(lab_axis(lab, i)->string, "system") == 0 ? lab_value(lab, cell, i) : name;
     }
     return cJSON_GetStringValue(
         cJSON_GetObjectItemCaseSensitive(scenario_system(lab->tree, name), key));
@@ -160,27 +173,25 @@ static void arrived(void *context, const struct sweep_outcome *outcome)
 static void progress(void *context, uint64_t done, uint64_t findings)
 {
     struct lab *lab = ((const struct cell_run *)context)->lab;
-    if (lab->progress) {
-        lab->progress(lab);
-    }
+    lab->progress(lab);
 }
 
-static int find_measures(struct cell_run *run)
+static bool find_measures(struct cell_run *run)
 {
     struct lab *lab = run->lab;
     const struct sim_plan *plan = &run->scenario->plan;
     for (uint32_t m = 0; m < lab->measure_count; m++) {
         struct sim_measure measure;
         if (!sim_measure_find(plan, lab->measures[m], &measure)) {
-            errors_add("there is no measure '%s' in this scenario; see `fallacy list measures`",
-                       lab->measures[m]);
-            return EXIT_INPUT;
+            return errors_add(
+                "there is no measure '%s' in this scenario; see `fallacy list measures`",
+                lab->measures[m]);
         }
         run->numbers[m] = sim_measure_number(plan, &measure);
         lab->units[m] = sim_measure_info(plan, &measure).unit;
         lab->names[m] = sim_measure_name(plan, &measure, true);
     }
-    return EXIT_MET;
+    return true;
 }
 
 /* Close a stream of open_memstream(). Returns its text, or NULL if it is empty. */
@@ -253,9 +264,8 @@ static int run_cell(struct lab *lab, const struct scenario *scenario)
 {
     struct cell_run run = {.lab = lab, .scenario = scenario};
     struct sweep_result result;
-    const int code = find_measures(&run);
-    if (code != EXIT_MET) {
-        return code;
+    if (!find_measures(&run)) {
+        return EXIT_INPUT;
     }
     const struct sweep_request request = {.scenario = scenario,
                                           .first_seed = lab->first_seed,
@@ -299,14 +309,10 @@ static bool cell_sets(const struct lab *lab, uint32_t cell)
         sets[i] = lab->sets->items[i];
     }
     for (uint32_t i = 0; sets && i < lab->axis_count; i++) {
-        const char *path = lab->axes[i].path;
-        const char *value = lab_value(lab, cell, i);
-        const size_t size = strlen(path) + strlen(value) + 2;
-        char *set = malloc(size);
-        if (!set) {
+        char *set;
+        if (asprintf(&set, "%s=%s", lab_axis(lab, i)->string, lab_value(lab, cell, i)) < 0) {
             return false;
         }
-        (void)snprintf(set, size, "%s=%s", path, value);
         sets[count + i] = set;
     }
     return sets != NULL;
@@ -314,10 +320,6 @@ static bool cell_sets(const struct lab *lab, uint32_t cell)
 
 static bool make_cells(struct lab *lab)
 {
-    lab->cell_count = 1;
-    for (uint32_t i = 0; i < lab->axis_count; i++) {
-        lab->cell_count *= lab->axes[i].value_count;
-    }
     const size_t runs = lab->cell_count * (size_t)lab_seed_count(lab);
     lab->cells = calloc(lab->cell_count, sizeof *lab->cells);
     lab->values = calloc(runs * lab->measure_count + 1, sizeof *lab->values);
@@ -350,8 +352,7 @@ static int check_cells(const struct lab *lab)
 {
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         struct scenario scenario;
-        bool good = scenario_load(&scenario, lab->file, lab->cells[cell].sets,
-                                  lab->sets->count + lab->axis_count) == SIM_OK;
+        bool good = lab_load(lab, cell, &scenario);
         if (!good) {
             errors_of_scenario(&scenario);
         } else if (lab->report != SCENARIO_PACELC || cell % 2 == 0) { /* Once for each system. */
@@ -377,10 +378,7 @@ int lab_run(struct lab *lab)
     for (lab->cell = 0; code == EXIT_MET && lab->cell < lab->cell_count && !lab->interrupted;
          lab->cell++) {
         struct scenario scenario;
-        code = scenario_load(&scenario, lab->file, lab->cells[lab->cell].sets,
-                             lab->sets->count + lab->axis_count) == SIM_OK
-                   ? run_cell(lab, &scenario)
-                   : EXIT_INPUT;
+        code = lab_load(lab, lab->cell, &scenario) ? run_cell(lab, &scenario) : EXIT_INPUT;
         scenario_release(&scenario);
     }
     return code;

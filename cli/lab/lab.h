@@ -32,8 +32,9 @@ struct lab {
     const struct cJSON *tree; /* Of the scenario, for its "systems"; may be NULL. */
     uint32_t report;          /* enum scenario_report */
     const struct option_list *sets;
-    const struct scenario_axis *axes;
+    struct cJSON *axes; /* For each path that is varied, an array of the texts of its values. */
     uint32_t axis_count;
+    uint32_t cell_count;
     uint64_t first_seed;
     uint64_t last_seed; /* Included. */
     uint32_t jobs;
@@ -43,7 +44,6 @@ struct lab {
 
     /* Filled in by lab_run(). */
     struct lab_cell *cells;
-    uint32_t cell_count;
     uint32_t units[LAB_MEASURES_MAX];                /* enum sim_unit */
     struct sim_measure_name names[LAB_MEASURES_MAX]; /* With their units. */
     int64_t *values;   /* By cell, measure and seed; see lab_values(). */
@@ -61,9 +61,11 @@ struct lab {
     uint64_t done; /* Seeds in all cells. */
 };
 
-/* Split the values of a matrix into an axis: "nodes[0].config.pre_vote=true,false". False, with a
- * message, if the text is malformed. Release with scenario_axis_release(). */
-SIM_NODISCARD bool lab_parse_axis(const char *text, struct scenario_axis *axis);
+/* Add an axis such as "nodes[0].config.pre_vote=true,false". False after a message. */
+SIM_NODISCARD bool lab_parse_axis(const char *text, struct cJSON *axes);
+const struct cJSON *lab_axis(const struct lab *lab, uint32_t axis);
+/* Load the scenario of a cell. Release it in either case. */
+SIM_NODISCARD bool lab_load(const struct lab *lab, uint32_t cell, struct scenario *scenario);
 
 /* Run every cell. Returns EXIT_MET, or after a message the exit code of an error. Release the lab
  * in either case. */

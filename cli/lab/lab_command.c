@@ -6,10 +6,12 @@
 
 #include "cli/common/cores.h"
 #include "cli/common/recorder.h"
+#include "cli/hunt/tree.h"
 #include "cli/lab/lab.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
+#include "scenarios/src/values/suggest.h"
 
 struct lab_words {
     const char *file;
@@ -44,10 +46,8 @@ static bool read_words(struct lab_words *words, struct lab *lab, int argc, char 
         OPTION_ROWS_CODE,
         {NULL, OPTION_FLAG, NULL, NULL},
     };
-    if (!options_read(options, argc, argv, &words->file, 1, 1)) {
-        return false;
-    }
-    if (!options_seeds(words->seeds, &lab->first_seed, &lab->last_seed) ||
+    if (!options_read(options, argc, argv, &words->file, 1, 1) ||
+        !options_seeds(words->seeds, &lab->first_seed, &lab->last_seed) ||
         !options_jobs(words->jobs, &lab->jobs)) {
         return false;
     }
@@ -59,108 +59,73 @@ static bool read_words(struct lab_words *words, struct lab *lab, int argc, char 
 
 /* ---- Axes and measures ----------------------------------------------------------------------- */
 
-/* Those of --vary and of the matrix, the systems, and the faults of the report "pacelc". */
-#define AXES_MAX (2 * SCENARIO_AXES_MAX + 2)
-
-static bool is_varied(const struct scenario_axis *axes, uint32_t count, const char *path)
+/* These two return false if there is no memory. */
+static bool add_value(cJSON *axis, const cJSON *value)
 {
-    bool varied = false;
-    for (uint32_t i = 0; i < count; i++) {
-        varied |= strcmp(axes[i].path, path) == 0;
-    }
-    return varied;
+    char *text = cJSON_PrintUnformatted(value);
+    const bool added = cJSON_AddItemToArray(axis, cJSON_CreateString(text));
+    cJSON_free(text);
+    return added;
 }
 
-/* These four return false if there is no memory. */
-static bool begin_axis(struct scenario_axis *axis, const char *path, size_t value_count)
+static bool add_scenario_axes(const struct scenario *scenario, cJSON *axes)
 {
-    axis->path = strdup(path);
-    axis->values = calloc(value_count, sizeof *axis->values);
-    return axis->path && axis->values;
-}
-
-static bool add_value(struct scenario_axis *axis, char *owned)
-{
-    axis->values[axis->value_count++] = owned;
-    return owned != NULL;
-}
-
-static bool add_matrix(const struct scenario *scenario, struct scenario_axis *axes, uint32_t *count)
-{
+    const cJSON *matrix = tree_get(scenario->tree, "matrix");
+    const cJSON *systems = tree_get(scenario->tree, "systems");
     bool good = true;
-    for (uint32_t i = 0; good && i < scenario->axis_count; i++) {
-        const struct scenario_axis *given = &scenario->matrix[i];
-        if (!is_varied(axes, *count, given->path)) {
-            struct scenario_axis *axis = &axes[(*count)++];
-            good = begin_axis(axis, given->path, given->value_count);
-            for (uint32_t k = 0; good && k < given->value_count; k++) {
-                good = add_value(axis, strdup(given->values[k]));
+    for (const cJSON *given = matrix ? matrix->child : NULL; given; given = given->next) {
+        if (!tree_get(axes, given->string)) {
+            for (const cJSON *value = given->child; value; value = value->next) {
+                good &= add_value(tree_array(axes, given->string), value);
             }
         }
     }
-    return good;
-}
-
-static bool add_scenario_axes(const struct scenario *scenario, struct scenario_axis *axes,
-                              uint32_t *count)
-{
-    const cJSON *systems = cJSON_GetObjectItem(scenario->tree, "systems");
-    const cJSON *faults = cJSON_GetObjectItem(scenario->tree, "faults");
-    bool good = add_matrix(scenario, axes, count);
-    if (good && systems && systems->child && !cJSON_HasObjectItem(scenario->tree, "system") &&
-        !is_varied(axes, *count, "system")) {
-        struct scenario_axis *axis = &axes[(*count)++];
-        good = begin_axis(axis, "system", (size_t)cJSON_GetArraySize(systems));
-        for (const cJSON *system = systems->child; good && system; system = system->next) {
-            good = add_value(axis, strdup(cJSON_GetObjectItem(system, "name")->valuestring));
+    if (systems && !tree_get(scenario->tree, "system") && !tree_get(axes, "system")) {
+        for (const cJSON *system = systems->child; system; system = system->next) {
+            good &= cJSON_AddItemToArray(tree_array(axes, "system"),
+                                         cJSON_CreateString(tree_text(system, "name")));
         }
     }
-    if (good && scenario->report == SCENARIO_PACELC) {
-        struct scenario_axis *axis = &axes[(*count)++];
-        good = begin_axis(axis, "faults", 2) && add_value(axis, cJSON_PrintUnformatted(faults)) &&
-               add_value(axis, strdup("[]"));
+    if (scenario->report == SCENARIO_PACELC) {
+        cJSON *axis = cJSON_AddArrayToObject(axes, "faults");
+        good &= add_value(axis, tree_get(scenario->tree, "faults")) &&
+                cJSON_AddItemToArray(axis, cJSON_CreateString("[]"));
     }
     return good;
-}
-
-/* False, after a message, if the values of an axis would be overridden. */
-static bool has_effect(const struct scenario_axis *axes, uint32_t axis)
-{
-    const char *path = axes[axis].path;
-    const char *problem = is_varied(axes, axis, path) ? "is varied twice"
-                          : strcmp(path, "seed") == 0 ? "is set by --seeds"
-                                                      : NULL;
-    return !problem || errors_add("%s %s", path, problem);
 }
 
 /* The axes of --vary, and those of the scenario that --vary does not replace. */
 static bool choose_axes(const struct lab_words *words, const struct scenario *scenario,
-                        struct scenario_axis *axes, uint32_t *count)
+                        struct lab *lab)
 {
-    uint64_t cells = 1;
     for (size_t i = 0; i < words->varied.count; i++) {
-        if (*count == SCENARIO_AXES_MAX) {
+        if (i == SCENARIO_AXES_MAX) {
             return errors_add("--vary: at most %d settings", SCENARIO_AXES_MAX);
         }
-        if (!lab_parse_axis(words->varied.items[i], &axes[(*count)++])) {
+        if (!lab_parse_axis(words->varied.items[i], lab->axes)) {
             return false;
         }
     }
-    if (!add_scenario_axes(scenario, axes, count)) {
+    if (!add_scenario_axes(scenario, lab->axes)) {
         return errors_no_memory();
     }
-    for (uint32_t i = 0; i < *count; i++) {
-        cells *= axes[i].value_count;
-        if (cells > SCENARIO_CELLS_MAX) {
+    lab->axis_count = (uint32_t)cJSON_GetArraySize(lab->axes);
+    lab->cell_count = 1;
+    for (const cJSON *axis = lab_axis(lab, 0); axis; axis = axis->next) {
+        lab->cell_count *= (uint32_t)cJSON_GetArraySize(axis);
+        if (lab->cell_count > SCENARIO_CELLS_MAX) {
             return errors_add("too many combinations; the limit is %d", SCENARIO_CELLS_MAX);
         }
     }
-    for (uint32_t i = 0; i < *count; i++) {
-        if (!has_effect(axes, i)) {
-            return false;
+    for (const cJSON *axis = lab_axis(lab, 0); axis; axis = axis->next) {
+        if (tree_get(lab->axes, axis->string) != axis) {
+            return errors_add("%s is varied twice", axis->string);
+        }
+        if (strcmp(axis->string, "seed") == 0) {
+            return errors_add("seed is set by --seeds");
         }
     }
-    if (*count == 0 && words->measures.count == 0) {
+    if (lab->axis_count == 0 && words->measures.count == 0) {
         return errors_add("%s has no \"matrix\" and no \"systems\"; name a --measure, or a setting "
                           "to vary, for example: "
                           "--vary nodes[0].config.pre_vote=true,false",
@@ -194,11 +159,7 @@ static void choose_measures(const struct lab_words *words, const struct sim_plan
     }
     for (size_t i = 0;
          i < sizeof usual_measures / sizeof *usual_measures && words->measures.count == 0; i++) {
-        bool there = false;
-        for (uint32_t k = 0; k < lab->measure_count; k++) {
-            there |= strcmp(lab->measures[k], usual_measures[i]) == 0;
-        }
-        if (!there) {
+        if (!suggest_is_listed(lab->measures, usual_measures[i])) {
             lab->measures[lab->measure_count++] = usual_measures[i];
         }
     }
@@ -269,13 +230,12 @@ static void record_cells(const struct lab *lab, struct recorder *recorder)
     recording_add_seeds(recording, lab->first_seed, lab->last_seed);
     for (uint32_t cell = 0; cell < lab->cell_count; cell++) {
         struct scenario scenario;
-        if (scenario_load(&scenario, lab->file, lab->cells[cell].sets,
-                          lab->sets->count + lab->axis_count) == SIM_OK) {
+        if (lab_load(lab, cell, &scenario)) {
             recorder_add_inputs(recorder, &scenario);
         }
         scenario_release(&scenario);
         for (uint32_t i = 0; i < lab->axis_count; i++) {
-            recording_add_cell(recording, cell, lab->axes[i].path, lab_value(lab, cell, i));
+            recording_add_cell(recording, cell, lab_axis(lab, i)->string, lab_value(lab, cell, i));
         }
     }
     if (!lab->interrupted) {
@@ -324,7 +284,6 @@ static int report(const struct lab_words *words, const struct lab *lab, uint64_t
 
 static int run_lab(const struct lab_words *words, struct lab *lab, const struct scenario *scenario)
 {
-    struct scenario_axis axes[AXES_MAX] = {{.path = NULL}};
     struct sim_check_name names[LAB_MEASURES_MAX];
     struct lab_view view = {.begin_ns = runner_wall_ns(),
                             .plan = &scenario->plan,
@@ -338,14 +297,13 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
     view.values = calloc(view.measure_count, sizeof *view.values);
     if (!view.numbers || !view.values) {
         errors_no_memory();
-    } else if (choose_axes(words, scenario, axes, &lab->axis_count)) {
+    } else if (choose_axes(words, scenario, lab)) {
         lab->tree = scenario->tree;
         lab->over_seeds = scenario->over_seeds_count > 0;
         lab->report = words->measures.count > 0 ? SCENARIO_MEASURES : scenario->report;
         choose_measures(words, &scenario->plan, lab, names);
         lab->file = words->file;
         lab->sets = &words->sets;
-        lab->axes = axes;
         lab->progress = show_progress;
         lab->arrived = words->out ? record_seed : NULL;
         lab->context = &view;
@@ -361,16 +319,13 @@ static int run_lab(const struct lab_words *words, struct lab *lab, const struct 
     free(view.numbers);
     free(view.values);
     recorder_discard(&view.recorder); /* No effect if it was closed. */
-    for (size_t i = 0; i < AXES_MAX; i++) {
-        scenario_axis_release(&axes[i]);
-    }
     return code;
 }
 
 int command_lab(int argc, char **argv)
 {
     struct lab_words words = {0};
-    struct lab lab = {0};
+    struct lab lab = {.axes = cJSON_CreateObject()};
     struct scenario scenario;
     int code = EXIT_INPUT;
     if (read_words(&words, &lab, argc, argv)) {
@@ -379,6 +334,7 @@ int command_lab(int argc, char **argv)
         }
         scenario_release(&scenario);
     }
+    cJSON_Delete(lab.axes);
     free(words.sets.items);
     free(words.varied.items);
     free(words.measures.items);

@@ -112,8 +112,7 @@ static void print_medians(const struct lab *lab, void *stream)
             }
         }
     }
-    table_print(&t, stream);
-    free(t.texts);
+    table_finish(&t, stream);
 }
 
 /* A star where the whole interval is on one side of 0. */
@@ -137,8 +136,7 @@ static void print_differences(const struct lab *lab, void *stream)
     }
     fprintf(stream, "\nDifference from the first row, for the same seeds; * marks an interval that "
                     "excludes 0\n");
-    table_print(&t, stream);
-    free(t.texts);
+    table_finish(&t, stream);
 }
 
 /* Findings, and unmet demands on all seeds together, cell by cell. */
@@ -188,7 +186,7 @@ static void print_idle_axes(const struct lab *lab, void *stream)
 {
     uint32_t stride = lab->cell_count;
     for (uint32_t axis = 0; axis < lab->axis_count && !lab->interrupted; axis++) {
-        const uint32_t count = lab->axes[axis].value_count;
+        const uint32_t count = (uint32_t)cJSON_GetArraySize(lab_axis(lab, axis));
         stride /= count;
         bool idle = count > 1;
         for (uint32_t cell = 0; idle && cell < lab->cell_count; cell++) {
@@ -284,7 +282,7 @@ static void put_csv_median(const struct sample *s, void *stream)
 void lab_report_csv(const struct lab *lab, void *stream)
 {
     for (uint32_t i = 0; i < lab->axis_count; i++) {
-        csv_put_cell(lab->axes[i].path, true, stream);
+        csv_put_cell(lab_axis(lab, i)->string, true, stream);
         fputc(',', stream);
     }
     fputs("measure,seeds,median,low,high,mean,difference,difference_low,difference_high\n", stream);
@@ -329,7 +327,7 @@ static cJSON *cell_json(const struct lab *lab, uint32_t cell)
     for (uint32_t i = 0; i < lab->axis_count; i++) {
         cJSON *value = cJSON_ParseWithOpts(lab_value(lab, cell, i), NULL, true);
         value = value ? value : cJSON_CreateString(lab_value(lab, cell, i));
-        (void)cJSON_AddItemToObject(settings, lab->axes[i].path, value);
+        (void)cJSON_AddItemToObject(settings, lab_axis(lab, i)->string, value);
     }
     result_json_u64(object, "seeds", lab->cells[cell].done);
     result_json_u64(object, "met", lab->cells[cell].met);

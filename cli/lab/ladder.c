@@ -53,8 +53,7 @@ static void print_verdicts(const struct lab *lab, void *stream)
         }
         table_set(&t, cell + 1, column, "%" PRIu64, lab->cells[cell].reads);
     }
-    table_print(&t, stream);
-    free(t.texts);
+    table_finish(&t, stream);
 }
 
 /* ---- Counter-examples ---- */

@@ -167,8 +167,7 @@ static void print_classes(const struct lab *lab, bool partitioned, void *stream)
                       value == SIM_UNMEASURED ? "-" : sim_measure_text(value, lab->units[m], text));
         }
     }
-    table_print(&t, stream);
-    free(t.texts);
+    table_finish(&t, stream);
 }
 
 static void explain(const struct lab *lab, uint32_t cell, void *stream)

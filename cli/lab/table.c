@@ -1,19 +1,20 @@
 #include "cli/lab/table.h"
 
+#include <cjson/cJSON.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 const char *table_axis_name(const struct lab *lab, uint32_t axis)
 {
-    const char *path = lab->axes[axis].path;
+    const char *path = lab_axis(lab, axis)->string;
     const char *dot = strrchr(path, '.');
     const char *config = strstr(path, ".config.");
     const char *name = config ? config + strlen(".config.") : dot ? dot + 1 : path;
     for (uint32_t i = 0; i < lab->axis_count; i++) {
-        const size_t length = strlen(lab->axes[i].path);
+        const size_t length = strlen(lab_axis(lab, i)->string);
         if (i != axis && length >= strlen(name) &&
-            strcmp(lab->axes[i].path + length - strlen(name), name) == 0) {
+            strcmp(lab_axis(lab, i)->string + length - strlen(name), name) == 0) {
             return path;
         }
     }
@@ -46,7 +47,7 @@ bool table_init(struct table *t, const struct lab *lab, uint32_t axes, uint32_t 
     return t->texts != NULL;
 }
 
-void table_print(const struct table *t, void *stream)
+void table_finish(const struct table *t, void *stream)
 {
     for (uint32_t row = 0; row < t->rows; row++) {
         if (!*table_at(t, row, t->columns - 1)) {
@@ -63,4 +64,5 @@ void table_print(const struct table *t, void *stream)
         }
         fputs("\n", stream);
     }
+    free(t->texts);
 }

@@ -18,8 +18,8 @@ SIM_NODISCARD bool table_init(struct table *t, const struct lab *lab, uint32_t a
 char *table_at(const struct table *t, uint32_t row, uint32_t column);
 void table_set(const struct table *t, uint32_t row, uint32_t column, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
-/* Rows without a text in the last column are left out. */
-void table_print(const struct table *t, void *stream);
+/* Print and free the table. Rows without a text in the last column are left out. */
+void table_finish(const struct table *t, void *stream);
 
 /* The last key of an axis's path, unless another axis has it, too. A setting's key may have dots.
  */

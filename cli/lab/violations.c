@@ -71,7 +71,7 @@ static void describe(const struct lab *lab, const struct lab_cell *cell, char *t
 void violations_text(const struct lab *lab, void *stream)
 {
     const uint32_t last = lab->axis_count - 1;
-    const uint32_t rows = lab->axes[last].value_count;
+    const uint32_t rows = (uint32_t)cJSON_GetArraySize(lab_axis(lab, last));
     struct table t = {.columns = lab->cell_count / rows + 1, .rows = rows + 1};
     t.texts = calloc((size_t)t.columns * t.rows, sizeof *t.texts);
     if (!t.texts) {
@@ -89,8 +89,7 @@ void violations_text(const struct lab *lab, void *stream)
         describe(lab, &lab->cells[cell], table_at(&t, cell % rows + 1, cell / rows + 1));
     }
     fputs("the checks that fail, and in how many seeds\n\n", stream);
-    table_print(&t, stream);
-    free(t.texts);
+    table_finish(&t, stream);
     fputs("\n", stream);
     for (uint32_t i = 0; i < lab->violated_count; i++) {
         fprintf(stream, "  %c  %s\n", 'A' + (int)i, lab->violated[i].text);

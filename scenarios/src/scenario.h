@@ -18,13 +18,7 @@ struct scenario_error {
     char message[320]; /* What is wrong, what was expected, the nearest known name. */
 };
 
-/* A setting that a lab varies. */
-struct scenario_axis {
-    char *path;    /* As --set has it: "nodes[0].config.pre_vote". */
-    char **values; /* Each as JSON. */
-    uint32_t value_count;
-};
-#define SCENARIO_AXES_MAX 8
+#define SCENARIO_AXES_MAX 8     /* Settings that a lab varies. */
 #define SCENARIO_CELLS_MAX 1000 /* Of all combinations of values. */
 
 /* What a lab prints. */
@@ -51,9 +45,7 @@ struct scenario {
     struct scenario_input *inputs;
     size_t input_count;
     struct sim_plan plan;
-    uint64_t seeds;               /* Of a regression test: how many to run; 0: it is none. */
-    struct scenario_axis *matrix; /* NULL: the scenario is no lab. */
-    uint32_t axis_count;
+    uint64_t seeds;                /* Of a regression test: how many to run; 0: it is none. */
     uint32_t report;               /* enum scenario_report */
     struct over_seeds *over_seeds; /* Demands on many seeds together. */
     uint32_t over_seeds_count;
@@ -90,8 +82,6 @@ SIM_NODISCARD enum sim_status scenario_parse_stored(struct scenario *scenario, c
 void scenario_release(struct scenario *scenario);
 /* The element of a tree's "systems" with this name; NULL if there is none, or `name` is NULL. */
 const struct cJSON *scenario_system(const struct cJSON *tree, const char *name);
-/* Free what an axis holds. */
-void scenario_axis_release(struct scenario_axis *axis);
 
 /* The key of a fault's action, with a summary. NULL for the index after the last. */
 const char *scenario_fault_name(size_t index, const char **summary);

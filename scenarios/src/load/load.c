@@ -266,10 +266,6 @@ void scenario_release(struct scenario *scenario)
     free(scenario->warnings);
     free(scenario->source);
     free(scenario->errors);
-    for (uint32_t i = 0; i < scenario->axis_count; i++) {
-        scenario_axis_release(&scenario->matrix[i]);
-    }
-    free(scenario->matrix);
     for (size_t i = 0; i < scenario->input_count; i++) {
         free(scenario->inputs[i].name);
         free(scenario->inputs[i].used);
