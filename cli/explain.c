@@ -66,33 +66,17 @@ static bool print_json(const struct scenario *scenario, uint64_t seed,
     result_json_u64(object, "left_out", first);
     cJSON *causes = cJSON_AddArrayToObject(object, "causes");
     for (size_t i = first; i < count; i++) {
-        cJSON *cause = cJSON_CreateObject();
+        cJSON *cause = result_json_row(causes);
         result_json_u64(cause, "time_ns", lines[i].time_ns);
         result_json_u64(cause, "event", lines[i].event);
         const bool known = lines[i].node < scenario->plan.node_count;
         result_json_text(cause, "node", known ? scenario->plan.nodes[lines[i].node].name : NULL);
         (void)cJSON_AddStringToObject(cause, "words", lines[i].words);
-        (void)cJSON_AddItemToArray(causes, cause);
     }
     if (inevitable) {
         (void)cJSON_AddItemToObject(object, "inevitable", inevitable);
     }
     return result_json_print(object);
-}
-
-/* After the causes, report when the violation became inevitable. Destroys the world. */
-static bool measure(const struct explain_request *request, const struct scenario *scenario,
-                    struct runner *runner, const struct sim_check_state *state, const char *check,
-                    uint64_t seed, struct inevitable *found, struct inevitable_request *asked)
-{
-    *asked = (struct inevitable_request){.plan = &scenario->plan,
-                                         .seed = seed,
-                                         .check = check,
-                                         .violated_ns = state->at_ns,
-                                         .margin_ns = INEVITABLE_MARGIN_NS,
-                                         .branches = (uint32_t)request->branches};
-    return inevitable_measure(found, runner, asked) ||
-           errors_add("out of memory for the reseeded runs");
 }
 
 /* The names of checks that were violated besides `explained`: "a, b"; "" if there are none. */
@@ -164,9 +148,15 @@ static int report(const struct explain_request *request, const struct scenario *
         (void)fflush(stdout); /* The next part takes a while. */
     }
     struct inevitable measured;
-    struct inevitable_request asked;
-    if (request->inevitable &&
-        !measure(request, scenario, runner, &state, check, seed, &measured, &asked)) {
+    const struct inevitable_request asked = {.plan = &scenario->plan,
+                                             .seed = seed,
+                                             .check = check,
+                                             .violated_ns = state.at_ns,
+                                             .margin_ns = INEVITABLE_MARGIN_NS,
+                                             .branches = (uint32_t)request->branches};
+    /* This destroys the world. */
+    if (request->inevitable && !inevitable_measure(&measured, runner, &asked)) {
+        errors_add("out of memory for the reseeded runs");
         return EXIT_INPUT;
     }
     if (request->json) {

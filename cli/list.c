@@ -61,11 +61,10 @@ static bool wants(struct listing *listing, const char *name)
 
 static cJSON *add_row(struct listing *listing, const char *name, const char *summary)
 {
-    cJSON *row = cJSON_CreateObject();
+    cJSON *row = result_json_row(listing->json);
     (void)cJSON_AddStringToObject(row, "name", name);
     (void)cJSON_AddStringToObject(row, "summary", summary ? summary : "");
     (void)cJSON_AddStringToObject(row, "section", listing->section);
-    (void)cJSON_AddItemToArray(listing->json, row);
     return row;
 }
 
@@ -135,33 +134,18 @@ static int list_scenarios(struct listing *listing, const char *folder)
 static void put_value(const struct sim_setting *setting, char *text, size_t size)
 {
     const struct sim_value v = setting->standard;
-    switch ((enum sim_setting_type)setting->type) {
-    case SIM_SETTING_BOOL:
-        (void)snprintf(text, size, "%s", v.low ? "true" : "false");
-        break;
-    case SIM_SETTING_CHOICE:
-        (void)snprintf(text, size, "%s", setting->choices[v.low]);
-        for (size_t i = 0; setting->choices[i]; i++) {
-            sim_append(text, size, "%s%s", i ? ", " : "; one of ", setting->choices[i]);
-        }
-        break;
-    case SIM_SETTING_DURATION:
-        (void)snprintf(text, size, "%s", units_format((uint64_t)v.low, UNITS_DURATION).text);
-        break;
-    case SIM_SETTING_DURATION_RANGE:
+    if (setting->type == SIM_SETTING_DURATION_RANGE) {
         (void)snprintf(text, size, "%s..%s", units_format((uint64_t)v.low, UNITS_DURATION).text,
                        units_format((uint64_t)v.high, UNITS_DURATION).text);
-        break;
-    case SIM_SETTING_SIZE:
+    } else if (setting->type == SIM_SETTING_SIZE) {
         (void)snprintf(text, size, "%" PRId64 " bytes", v.low);
-        break;
-    case SIM_SETTING_COUNT:
-        (void)snprintf(text, size, "%" PRId64, v.low);
-        break;
-    case SIM_SETTING_TEXT:
-    case SIM_SETTING_GROUP:
+    } else if (setting->type == SIM_SETTING_TEXT || setting->type == SIM_SETTING_GROUP) {
         (void)snprintf(text, size, setting->minimum < 0 ? "none" : "must be set");
-        break;
+    } else {
+        scenario_write_setting(NULL, setting, (struct sim_value){v.low, v.low}, text, size);
+    }
+    for (size_t i = 0; setting->type == SIM_SETTING_CHOICE && setting->choices[i]; i++) {
+        sim_append(text, size, "%s%s", i ? ", " : "; one of ", setting->choices[i]);
     }
 }
 
@@ -531,7 +515,8 @@ int command_list(int argc, char **argv)
         free(schema);
         return schema ? EXIT_MET : EXIT_FAULT;
     }
-    struct listing listing = {.json = json ? cJSON_CreateArray() : NULL};
+    cJSON *object = json ? cJSON_CreateObject() : NULL;
+    struct listing listing = {.json = cJSON_AddArrayToObject(object, words[0])};
     int code = EXIT_INPUT;
     if (strcmp(words[0], "scenarios") == 0) {
         code = list_scenarios(&listing, words[1]);
@@ -544,14 +529,9 @@ int command_list(int argc, char **argv)
                    "models, bugs or schema, got '%s'",
                    words[0]);
     }
-    if (!listing.json) {
+    if (!json || code != EXIT_MET) {
+        cJSON_Delete(object);
         return code;
     }
-    if (code != EXIT_MET) {
-        cJSON_Delete(listing.json);
-        return code;
-    }
-    cJSON *object = cJSON_CreateObject();
-    (void)cJSON_AddItemToObject(object, words[0], listing.json);
     return result_json_print(object) ? EXIT_MET : EXIT_FAULT;
 }

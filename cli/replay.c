@@ -30,11 +30,10 @@ struct replayed {
 static void add_change(cJSON *changes, const char *check, const char *recorded,
                        const char *replayed)
 {
-    cJSON *row = cJSON_CreateObject();
+    cJSON *row = result_json_row(changes);
     result_json_text(row, "check", check);
     result_json_text(row, "recorded", recorded);
     result_json_text(row, "replayed", replayed);
-    (void)cJSON_AddItemToArray(changes, row);
 }
 
 /* Verdicts are matched by name. A check that only the replay has counts if it fails. */

@@ -288,12 +288,10 @@ static int load_and_run(const struct run_request *request)
     struct scenario scenario;
     struct runner runner = {0};
     int code = EXIT_INPUT;
-    if (scenario_load(&scenario, request->file, request->sets.items, request->sets.count) !=
-        SIM_OK) {
-        errors_of_scenario(&scenario);
-    } else if (!runner_init_watched(&runner, &scenario.plan)) {
+    const bool loaded = options_load(&scenario, request->file, &request->sets);
+    if (loaded && !runner_init_watched(&runner, &scenario.plan)) {
         errors_in(request->file, 0, "%s", runner.problem);
-    } else {
+    } else if (loaded) {
         code = run_recorded(request, &scenario, &runner);
     }
     runner_release(&runner);
@@ -314,10 +312,7 @@ int command_run_file(const char *file, const char **sets, size_t set_count, cons
 int command_run(int argc, char **argv)
 {
     struct run_request request = {0};
-    if (!read_request(&request, argc, argv)) {
-        return EXIT_INPUT;
-    }
-    const int code = load_and_run(&request);
+    const int code = read_request(&request, argc, argv) ? load_and_run(&request) : EXIT_INPUT;
     free(request.sets.items);
     return code;
 }

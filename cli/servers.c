@@ -144,10 +144,9 @@ static void add_product(cJSON *rows, const char *unused, const char *name)
     char file[PATH_MAX];
     char problem[CACHE_PROBLEM_MAX];
     if (!cache_is_path(name) && cache_describe(name, &description, file, problem)) {
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(rows);
         (void)cJSON_AddStringToObject(row, "name", description.name);
         (void)cJSON_AddStringToObject(row, "summary", description.summary);
-        (void)cJSON_AddItemToArray(rows, row);
     }
     cJSON_Delete(description.tree);
 }

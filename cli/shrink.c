@@ -96,6 +96,11 @@ static void show_progress(const struct shrink *s)
 
 /* ---- What came out -------------------------------------------------------------------------- */
 
+static void print_row(const char *name, uint64_t before, uint64_t after)
+{
+    printf("  %-12s  %13" PRIu64 "%13" PRIu64 "\n", name, before, after);
+}
+
 static void print_words(const struct shrink *s, uint64_t wall_ns)
 {
     struct shrink_size after;
@@ -105,19 +110,11 @@ static void print_words(const struct shrink *s, uint64_t wall_ns)
     printf("%s is %s: %s\n\n", s->target.check.text, sim_verdict_name(s->target.verdict),
            s->failure.detail);
     printf("                       before        after\n");
-    const struct {
-        const char *name;
-        uint64_t before;
-        uint64_t after;
-    } rows[] = {{"nodes", s->before.nodes, after.nodes},
-                {"clients", s->before.clients, after.clients},
-                {"faults", s->before.faults, after.faults},
-                {"fates", s->before.fates, after.fates},
-                {"operations", s->before.operations, after.operations}};
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        printf("  %-12s  %13" PRIu64 "%13" PRIu64 "\n", rows[i].name, rows[i].before,
-               rows[i].after);
-    }
+    print_row("nodes", s->before.nodes, after.nodes);
+    print_row("clients", s->before.clients, after.clients);
+    print_row("faults", s->before.faults, after.faults);
+    print_row("fates", s->before.fates, after.fates);
+    print_row("operations", s->before.operations, after.operations);
     printf("  %-12s  %13s%13s\n\n", "duration", story_time(s->before.duration_ns, was),
            story_time(after.duration_ns, is));
     printf("%" PRIu64 " of %" PRIu64 " changes kept, %.1f million events in %.1f s%s\n", s->kept,
@@ -304,13 +301,10 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
 int command_shrink(int argc, char **argv)
 {
     struct shrink_request request = {0};
-    struct scenario scenario;
+    struct scenario scenario = {0};
     int code = EXIT_INPUT;
-    if (!read_request(&request, argc, argv)) {
-        free(request.sets.items);
-        return EXIT_INPUT;
-    }
-    if (options_load(&scenario, request.file, &request.sets) &&
+    if (read_request(&request, argc, argv) &&
+        options_load(&scenario, request.file, &request.sets) &&
         options_check(&scenario.plan, request.check)) {
         code = shrink_scenario(&request, &scenario);
     }

@@ -253,7 +253,7 @@ static void put_json(cJSON *files, const struct check_file *file, const struct c
                      uint64_t wall_ns)
 {
     const struct sim_consistency_result *r = &answer->result;
-    cJSON *row = cJSON_CreateObject();
+    cJSON *row = result_json_row(files);
     (void)cJSON_AddStringToObject(row, "file", file->path);
     (void)cJSON_AddStringToObject(row, "type", answer->type);
     (void)cJSON_AddStringToObject(row, "model", answer->model);
@@ -275,13 +275,11 @@ static void put_json(cJSON *files, const struct check_file *file, const struct c
     (void)cJSON_AddStringToObject(row, "detail", r->detail);
     cJSON *witness = cJSON_AddArrayToObject(row, "witness");
     for (uint32_t i = 0; i < r->witness_count; i++) {
-        cJSON *line = cJSON_CreateObject();
+        cJSON *line = result_json_row(witness);
         result_json_u64(line, "line", answer->lines[i].line);
         result_json_u64(line, "return_line", answer->lines[i].return_line);
         (void)cJSON_AddStringToObject(line, "operation", answer->lines[i].text);
-        (void)cJSON_AddItemToArray(witness, line);
     }
-    (void)cJSON_AddItemToArray(files, row);
 }
 
 /* Pick the judge for the file, or report why none applies. */
@@ -331,11 +329,10 @@ static void tell_problem(struct session *session, const struct check_file *file,
     session->bad++;
     errors_in(file->path, line, "%s", reason);
     if (session->json) {
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(session->json);
         (void)cJSON_AddStringToObject(row, "file", file->path);
         (void)cJSON_AddStringToObject(row, "error", reason);
         result_json_u64(row, "line", line); /* 0: it is about none. */
-        (void)cJSON_AddItemToArray(session->json, row);
     }
 }
 

@@ -177,11 +177,6 @@ void hunt_report_text(const struct hunt *h)
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
-static void add_file(cJSON *row, const char *key, const char *file)
-{
-    tree_set(row, key, file[0] ? cJSON_CreateString(file) : cJSON_CreateNull());
-}
-
 static cJSON *finding_json(const struct hunt_cause *cause, const struct hunt_finding *f)
 {
     cJSON *row = cJSON_CreateObject();
@@ -191,12 +186,12 @@ static cJSON *finding_json(const struct hunt_cause *cause, const struct hunt_fin
     result_json_seed(row, "seed", cause->first.seed);
     result_json_u64(row, "seeds", cause->count);
     (void)cJSON_AddNumberToObject(row, "cpu_s", seconds(cause->first.cpu_ns));
-    add_file(row, "test", f->test);
+    result_json_text(row, "test", f->test);
     result_json_u64(row, "test_seeds", f->lasting.seeds);
     (void)cJSON_AddBoolToObject(row, "reliable", f->lasting.reliable);
-    add_file(row, "shrunk", f->shrunk);
-    add_file(row, "explanation", f->explanation);
-    add_file(row, "page", f->page);
+    result_json_text(row, "shrunk", f->shrunk);
+    result_json_text(row, "explanation", f->explanation);
+    result_json_text(row, "page", f->page);
     return row;
 }
 
@@ -227,7 +222,7 @@ bool hunt_report_json(const struct hunt *h)
         (void)cJSON_AddItemToArray(findings, finding_json(&s->causes[i], &h->findings[i]));
     }
     add_skipped(object, "cut_short", s, HUNT_CUT_SHORT);
-    add_file(tree_get(object, "cut_short"), "scenario", h->cut_short);
+    result_json_text(tree_get(object, "cut_short"), "scenario", h->cut_short);
     add_skipped(object, "skipped", s, HUNT_REFUSED);
     add_exercised(object, h);
     return result_json_print(object);

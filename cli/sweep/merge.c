@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "cli/common/options.h"
@@ -37,7 +38,7 @@ static int judge_over_seeds(const char *file, uint64_t seeds, cJSON *rows)
     if (code == EXIT_INPUT) {
         errors_add("%s is merged, but expect_over_seeds could not be checked", file);
     }
-    tally_free(tally);
+    free(tally);
     recorded_close(&recorded);
     return code;
 }

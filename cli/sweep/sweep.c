@@ -403,7 +403,7 @@ void sweep_result_release(struct sweep_result *result)
     }
     free(result->findings);
     free(result->checks);
-    tally_free(result->over_seeds);
+    free(result->over_seeds);
     *result = (struct sweep_result){.met = false};
 }
 

@@ -13,6 +13,7 @@
 #include "cli/sweep/sweep_tests.h"
 #include "cli/sweep/tally.h"
 #include "reports/base/errors.h"
+#include "reports/story/result_json.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
 
@@ -136,7 +137,7 @@ static int report(const struct sweep_words *words, const struct sweep_report *r)
     }
     if (!words->json) {
         sweep_report_text(r, stdout);
-    } else if (!sweep_report_json(r)) {
+    } else if (!result_json_print(sweep_report_object(r))) {
         return EXIT_FAULT;
     }
     if (words->junit && !sweep_report_junit(r, words->junit)) {

@@ -11,10 +11,12 @@
 #include "reports/output/output.h"
 #include "reports/story/result_json.h"
 #include "scenarios/src/text/utf8.h"
+#include "sim/base/text.h"
 
 #define LINES_PER_CAUSE 5
 
-const char *sweep_report_line(const struct sweep_report *report, uint64_t seed)
+/* The command line that repeats a seed. */
+static const char *sweep_report_line(const struct sweep_report *report, uint64_t seed)
 {
     char number[24];
     (void)snprintf(number, sizeof number, "%" PRIu64, seed);
@@ -89,13 +91,11 @@ static bool is_other(const struct sweep_outcome *o, uint32_t place)
 static const char *name_others(const struct sweep_report *report, const struct sweep_outcome *o,
                                char *text, size_t size_bytes)
 {
-    size_t at = 0;
     text[0] = '\0';
     for (uint32_t i = 0; i < check_count(report); i++) {
-        if (is_other(o, i) && at < size_bytes) {
-            at +=
-                (size_t)snprintf(text + at, size_bytes - at, "%s%s %s", at ? ", " : "",
-                                 name_of(report, i).text, sim_verdict_name(o->verdicts[i].verdict));
+        if (is_other(o, i)) {
+            sim_append(text, size_bytes, "%s%s %s", *text ? ", " : "", name_of(report, i).text,
+                       sim_verdict_name(o->verdicts[i].verdict));
         }
     }
     return text;
@@ -168,10 +168,7 @@ static void print_causes(const struct sweep_report *report, void *stream)
             print_cause(report, i, stream);
         }
     }
-}
-
-static void print_missing(const struct sweep_report *report, void *stream)
-{
+    sweep_print_limits(result, "\n", stream);
     for (uint32_t i = 0; i < check_count(report); i++) {
         if (is_missing(report, i)) {
             fprintf(stream, "\n%s was %s\n", name_of(report, i).text, missing_words);
@@ -213,8 +210,6 @@ static void print_tested(const struct sweep_report *report, void *stream)
 void sweep_report_failures(const struct sweep_report *report, void *stream)
 {
     print_causes(report, stream);
-    sweep_print_limits(report->result, "\n", stream);
-    print_missing(report, stream);
     if (report->result->finding_count == 0) {
         print_over_seeds(report, stream);
     }
@@ -231,8 +226,6 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
     scenario_print_notes(scenario, stream);
     gaps_print(&result->gaps, stream);
     print_causes(report, stream);
-    sweep_print_limits(result, "\n", stream);
-    print_missing(report, stream);
     print_over_seeds(report, stream);
     print_tested(report, stream);
     fprintf(stream,
@@ -251,12 +244,6 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
 
 /* ---- JSON --------------------------------------------------------------------------------- */
 
-static void add_expected(cJSON *row, const char *expected)
-{
-    (void)cJSON_AddItemToObject(row, "expected",
-                                *expected ? cJSON_CreateString(expected) : cJSON_CreateNull());
-}
-
 /* The seeds that broke an expectation, or those that failed as expected. */
 static cJSON *findings_json(const struct sweep_report *report, bool met)
 {
@@ -266,11 +253,11 @@ static cJSON *findings_json(const struct sweep_report *report, bool met)
         if (o->met != met) {
             continue;
         }
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(array);
         result_json_seed(row, "seed", o->seed);
         (void)cJSON_AddStringToObject(row, "check", check_of(report, o).text);
         (void)cJSON_AddStringToObject(row, "verdict", verdict_of(o));
-        add_expected(row, met ? "sometimes" : expected_of(report, o));
+        result_json_text(row, "expected", met ? "sometimes" : expected_of(report, o));
         (void)cJSON_AddStringToObject(row, "detail", o->failure.detail);
         result_json_limit(row, o->limit, o->limit_detail);
         cJSON *others = cJSON_AddObjectToObject(row, "others"); /* Check -> verdict. */
@@ -282,27 +269,20 @@ static cJSON *findings_json(const struct sweep_report *report, bool met)
         }
         (void)cJSON_AddBoolToObject(row, "met", o->met);
         (void)cJSON_AddStringToObject(row, "replay", sweep_report_line(report, o->seed));
-        (void)cJSON_AddItemToArray(array, row);
     }
     return array;
 }
 
-/* Failures without a seed: expected violations that did not occur. */
-static void add_missing(const struct sweep_report *report, cJSON *failures)
+static void add_seedless(cJSON *failures, const char *check, const char *verdict,
+                         const char *expected, const char *detail)
 {
-    for (uint32_t i = 0; i < check_count(report); i++) {
-        if (!is_missing(report, i)) {
-            continue;
-        }
-        cJSON *row = cJSON_CreateObject();
-        (void)cJSON_AddNullToObject(row, "seed");
-        (void)cJSON_AddStringToObject(row, "check", name_of(report, i).text);
-        (void)cJSON_AddStringToObject(row, "verdict", "never violated");
-        add_expected(row, "sometimes");
-        (void)cJSON_AddStringToObject(row, "detail", missing_words);
-        (void)cJSON_AddBoolToObject(row, "met", false);
-        (void)cJSON_AddItemToArray(failures, row);
-    }
+    cJSON *row = result_json_row(failures);
+    (void)cJSON_AddNullToObject(row, "seed");
+    (void)cJSON_AddStringToObject(row, "check", check);
+    (void)cJSON_AddStringToObject(row, "verdict", verdict);
+    result_json_text(row, "expected", expected);
+    (void)cJSON_AddStringToObject(row, "detail", detail);
+    (void)cJSON_AddBoolToObject(row, "met", false);
 }
 
 /* The number of demands on all seeds together that can be judged. A test that stops at a failure
@@ -313,23 +293,23 @@ static uint32_t over_seeds_judged(const struct sweep_report *report)
     return ended_early ? 0 : report->request->scenario->over_seeds_count;
 }
 
-/* More failures without a seed: unmet demands on all seeds together. */
+/* Failures without a seed: expected violations that did not occur, and unmet demands. */
 static void add_over_seeds(cJSON *object, const struct sweep_report *report, cJSON *failures)
 {
     const struct scenario *scenario = report->request->scenario;
+    for (uint32_t i = 0; i < check_count(report); i++) {
+        if (is_missing(report, i)) {
+            add_seedless(failures, name_of(report, i).text, "never violated", "sometimes",
+                         missing_words);
+        }
+    }
     cJSON *array = cJSON_AddArrayToObject(object, "over_seeds");
     for (uint32_t i = 0; i < over_seeds_judged(report); i++) {
         const struct tally_verdict v = tally_judge(report->result->over_seeds, i);
         (void)cJSON_AddItemToArray(array, tally_json(scenario->over_seeds[i].words, &v));
         if (!v.met) {
-            cJSON *failure = cJSON_CreateObject();
-            (void)cJSON_AddNullToObject(failure, "seed");
-            (void)cJSON_AddStringToObject(failure, "check", scenario->over_seeds[i].name);
-            (void)cJSON_AddStringToObject(failure, "verdict", "violated");
-            add_expected(failure, scenario->over_seeds[i].words);
-            (void)cJSON_AddStringToObject(failure, "detail", v.is);
-            (void)cJSON_AddBoolToObject(failure, "met", false);
-            (void)cJSON_AddItemToArray(failures, failure);
+            add_seedless(failures, scenario->over_seeds[i].name, "violated",
+                         scenario->over_seeds[i].words, v.is);
         }
     }
 }
@@ -345,12 +325,11 @@ static void add_tested(cJSON *object, const struct sweep_report *report)
         if (tally->judged == 0) {
             continue;
         }
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(checks);
         (void)cJSON_AddStringToObject(row, "name", name.text);
         result_json_u64(row, "exercised", tally->exercised);
         result_json_u64(row, "seeds_tested", tally->tested);
         result_json_u64(row, "seeds_violated", tally->violated);
-        (void)cJSON_AddItemToArray(checks, row);
         if (tally->tested == 0) {
             (void)cJSON_AddItemToArray(never, cJSON_CreateString(name.text));
         }
@@ -370,7 +349,6 @@ cJSON *sweep_report_object(const struct sweep_report *report)
     (void)cJSON_AddBoolToObject(object, "interrupted", result->interrupted); /* Its first name. */
     gaps_json(&result->gaps, object);
     cJSON *failures = findings_json(report, false);
-    add_missing(report, failures);
     add_over_seeds(object, report, failures);
     (void)cJSON_AddItemToObject(object, "failures", failures);
     (void)cJSON_AddItemToObject(object, "expected_failures", findings_json(report, true));
@@ -380,11 +358,6 @@ cJSON *sweep_report_object(const struct sweep_report *report)
     result_json_u64(object, "events", result->events);
     result_json_u64(object, "wall_ns", report->wall_ns);
     return object;
-}
-
-bool sweep_report_json(const struct sweep_report *report)
-{
-    return result_json_print(sweep_report_object(report));
 }
 
 /* ---- JUnit -------------------------------------------------------------------------------- */

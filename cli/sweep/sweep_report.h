@@ -12,11 +12,7 @@ struct sweep_report {
     uint64_t wall_ns;
 };
 
-/* The command line that repeats a seed: "build/fallacy run SCENARIO --seed N [--set ...]". */
-const char *sweep_report_line(const struct sweep_report *report, uint64_t seed);
-
 void sweep_report_text(const struct sweep_report *report, void *stream);
-SIM_NODISCARD bool sweep_report_json(const struct sweep_report *report); /* On stdout. */
 /* False, with a message on stderr, if it could not be written; an older file is then untouched. */
 SIM_NODISCARD bool sweep_report_junit(const struct sweep_report *report, const char *file);
 

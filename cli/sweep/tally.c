@@ -9,28 +9,16 @@ struct tally {
     const struct scenario *scenario;
     uint64_t seeds; /* Room. */
     size_t count;
-    int64_t *values; /* By demand and seed. For a share: 1 if the seed meets it, else 0. */
+    int64_t values[]; /* By demand and seed. For a share: 1 if the seed meets it, else 0. */
 };
 
 struct tally *tally_new(const struct scenario *scenario, uint64_t seeds)
 {
-    struct tally *t = calloc(1, sizeof *t);
-    int64_t *values = calloc(scenario->over_seeds_count * seeds + 1, sizeof *values);
-    if (!t || !values) {
-        free(t);
-        free(values);
-        return NULL;
+    struct tally *t = calloc(1, sizeof *t + scenario->over_seeds_count * seeds * sizeof *t->values);
+    if (t) {
+        *t = (struct tally){.scenario = scenario, .seeds = seeds};
     }
-    *t = (struct tally){.scenario = scenario, .seeds = seeds, .values = values};
     return t;
-}
-
-void tally_free(struct tally *tally)
-{
-    if (tally) {
-        free(tally->values);
-        free(tally);
-    }
 }
 
 /* Has every check of this name the verdict? */

@@ -9,9 +9,8 @@
 
 struct tally; /* Opaque. */
 
-/* For at most so many seeds. NULL: out of memory. */
+/* For at most so many seeds; release it with free(). NULL: out of memory. */
 SIM_NODISCARD struct tally *tally_new(const struct scenario *scenario, uint64_t seeds);
-void tally_free(struct tally *tally);
 /* The outcome of a seed. A run that did not end has no verdict and no measure. */
 void tally_add(struct tally *tally, const struct sweep_outcome *outcome);
 

@@ -83,8 +83,3 @@ bool explain_choose_facts(struct explain *e)
     free(pending);
     return chosen;
 }
-
-bool explain_is_fact_told(const struct explain *e, size_t at)
-{
-    return e->records[at].told;
-}

@@ -50,8 +50,6 @@ bool explain_is_milestone(const struct explain *explain, const struct explain_re
 void explain_tell(const struct explain *explain, size_t at, struct explain_line *line);
 /* Fill in `told` and `was` of all records. False if out of memory. */
 SIM_NODISCARD bool explain_choose_facts(struct explain *explain);
-/* Is it a change of a fact in the cone that is reported, and not replaced by a later one? */
-bool explain_is_fact_told(const struct explain *explain, size_t at);
 /* Is it reported, and not within the sentence of an earlier record? */
 bool explain_starts_line(const struct explain *explain, size_t at);
 /* Add a record to the previous line if it says the same of another node; false if it needs a line

@@ -93,7 +93,7 @@ static bool is_told(const struct explain *e, size_t at)
     const size_t trigger = e->records[at].trigger;
     for (size_t i = e->records[at].previous; i != trigger && i != EXPLAIN_NONE;
          i = e->records[i].previous) {
-        if (explain_is_fact_told(e, i)) {
+        if (e->records[i].told) {
             return true;
         }
     }
@@ -103,7 +103,7 @@ static bool is_told(const struct explain *e, size_t at)
 bool explain_starts_line(const struct explain *e, size_t at)
 {
     const struct explain_record *r = &e->records[at];
-    return r->record.kind == SIM_REC_FACT ? explain_is_fact_told(e, at) && !is_told(e, at)
+    return r->record.kind == SIM_REC_FACT ? e->records[at].told && !is_told(e, at)
                                           : r->kept && explain_is_milestone(e, r);
 }
 
@@ -168,7 +168,7 @@ static void tell_facts(const struct explain *e, size_t at, struct event_parts pa
         if (r->trigger != trigger) {
             break;
         }
-        if (!explain_is_fact_told(e, i)) {
+        if (!e->records[i].told) {
             continue;
         }
         event_append(line->words, sizeof line->words, e->plan, &r->record, parts);

@@ -110,13 +110,12 @@ cJSON *inevitable_json(const struct inevitable *inevitable,
     for (uint32_t i = 0; i < inevitable->point_count; i++) {
         const struct inevitable_point *point = &inevitable->points[i];
         const struct interval interval = interval_wilson(point->violated, point->branches);
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(points);
         result_json_u64(row, "at_ns", point->at_ns);
         result_json_u64(row, "branches", point->branches);
         result_json_u64(row, "violated", point->violated);
         result_json_u64(row, "low_ppm", interval.low_ppm);
         result_json_u64(row, "high_ppm", interval.high_ppm);
-        (void)cJSON_AddItemToArray(points, row);
     }
     (void)cJSON_AddBoolToObject(object, "stopped", inevitable->stopped);
     struct explain_line line;

@@ -11,6 +11,13 @@
 #include "sim/check/figure.h"
 #include "sim/plan/product.h"
 
+cJSON *result_json_row(cJSON *array)
+{
+    cJSON *row = array ? cJSON_CreateObject() : NULL;
+    cJSON_AddItemToArray(array, row);
+    return row;
+}
+
 void result_json_u64(cJSON *object, const char *name, uint64_t value)
 {
     /* cJSON's numbers are doubles, which are inexact above 2^53. */
@@ -67,7 +74,7 @@ static cJSON *checks_json(const struct sim_world *world)
     for (uint32_t i = 0; i < plan->check_count; i++) {
         const struct sim_plan_check *c = &plan->checks[i];
         const struct sim_check_state *state = sim_world_check(world, c->group, c->check);
-        cJSON *row = cJSON_CreateObject();
+        cJSON *row = result_json_row(array);
         (void)cJSON_AddStringToObject(row, "name", sim_check_name(plan, c->group, c->check).text);
         (void)cJSON_AddStringToObject(row, "verdict", sim_verdict_name(state->verdict));
         result_json_text(row, "expected", sim_expected_name(c->expected));
@@ -77,7 +84,6 @@ static cJSON *checks_json(const struct sim_world *world)
         result_json_nodes(row, plan, state);
         result_json_known(row, "at_ns", state->violated, state->at_ns);
         result_json_known(row, "event", state->violated, state->event);
-        (void)cJSON_AddItemToArray(array, row);
     }
     return array;
 }

@@ -12,6 +12,9 @@
 cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *world,
                        uint64_t wall_ns, bool met);
 
+/* A new object at the end of an array; NULL without memory, which cJSON's functions accept. */
+cJSON *result_json_row(cJSON *array);
+
 /* Add members. */
 void result_json_u64(cJSON *object, const char *name, uint64_t value);
 void result_json_known(cJSON *object, const char *name, bool known, uint64_t value); /* Or null. */

@@ -4,6 +4,7 @@
 
 #include "reports/explain/explain.h"
 #include "reports/page/module/trace.h"
+#include "reports/story/result_json.h"
 #include "reports/story/story.h"
 #include "scenarios/src/scenario.h"
 
@@ -36,14 +37,6 @@ struct page_operation page_operation_words(const struct sim_node_kind *kind,
 cJSON *page_describe_logs(const struct sim_world *world);
 
 /* ---- Shared --------------------------------------------------------------------------------- */
-
-/* A new object at the end of an array; NULL without memory, which cJSON's functions accept. */
-static inline cJSON *page_add_row(cJSON *array)
-{
-    cJSON *row = array ? cJSON_CreateObject() : NULL;
-    cJSON_AddItemToArray(array, row);
-    return row;
-}
 
 /* For each row of the history, for how long it was stale. The caller frees it. NULL: no memory. */
 uint64_t *page_staleness(const struct sim_world *world);

@@ -86,7 +86,7 @@ static int64_t next_shown(const struct replicas *set, int64_t index)
 static void add_replica(cJSON *logs, const struct replicas *set, const struct replica *r)
 {
     const struct sim_node_kind *kind = sim_world_plan(set->world)->nodes[r->node].kind;
-    cJSON *row = page_add_row(logs);
+    cJSON *row = result_json_row(logs);
     cJSON_AddNumberToObject(row, "node", r->node);
     cJSON_AddStringToObject(row, "scope", r->log.name);
     cJSON_AddNumberToObject(row, "first", (double)r->log.first);
@@ -97,7 +97,7 @@ static void add_replica(cJSON *logs, const struct replicas *set, const struct re
         struct sim_entry_id id;
         if (read_entry(set, r, i, &id)) {
             const struct sim_operation *operation = sim_inspect_operation(set->world, r->node, i);
-            cJSON *entry = page_add_row(entries);
+            cJSON *entry = result_json_row(entries);
             cJSON_AddNumberToObject(entry, "index", (double)i);
             cJSON_AddNumberToObject(entry, "term", (double)id.term);
             if (operation) {

@@ -17,7 +17,7 @@ static void add_names(cJSON *object, const char *key, const char *const *names)
 
 static cJSON *add_named_row(cJSON *array, const char *name)
 {
-    cJSON *row = page_add_row(array);
+    cJSON *row = result_json_row(array);
     cJSON_AddStringToObject(row, "name", name);
     return row;
 }
@@ -26,7 +26,7 @@ void page_describe_program(cJSON *head)
 {
     cJSON *forms = cJSON_AddArrayToObject(head, "eventForms");
     for (const struct event_form *f = event_forms; f->text; f++) {
-        cJSON *row = page_add_row(forms);
+        cJSON *row = result_json_row(forms);
         cJSON_AddNumberToObject(row, "kind", f->kind);
         cJSON_AddNumberToObject(row, "test", f->test);
         cJSON_AddNumberToObject(row, "equals", f->equals);

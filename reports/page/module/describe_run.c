@@ -83,7 +83,7 @@ cJSON *page_describe_result(const struct scenario *scenario, const struct sim_wo
     const uint64_t *hashes = sim_world_checkpoints(world, &count);
     cJSON *checkpoints = cJSON_AddArrayToObject(result, "checkpoints");
     for (size_t i = 0; checkpoints && i < count; i++) {
-        cJSON *row = page_add_row(checkpoints);
+        cJSON *row = result_json_row(checkpoints);
         result_json_u64(row, "event", (i + 1) * SIM_CHECKPOINT_EVERY);
         result_json_hash(row, "hash", hashes[i]);
     }
@@ -217,7 +217,7 @@ static void add_story(cJSON *head, const struct story *story)
 {
     cJSON *lines = cJSON_AddArrayToObject(head, "story");
     for (size_t i = 0; i < story->line_count; i++) {
-        cJSON *row = page_add_row(lines);
+        cJSON *row = result_json_row(lines);
         result_json_u64(row, "timeNs", story->lines[i].time_ns);
         cJSON_AddStringToObject(row, "text", story_line_text(&story->lines[i], "; ").text);
     }
@@ -231,7 +231,7 @@ static void add_outages(cJSON *head, const struct sim_world *world)
     for (size_t i = 0; i < count; i++) {
         const struct sim_outage *o = &outages[i];
         if (o->clients.scope != SIM_OF_ZONE && o->clients.scope != SIM_OF_WORKLOAD) {
-            cJSON *row = page_add_row(array);
+            cJSON *row = result_json_row(array);
             result_json_u64(row, "fromNs", o->from_ns);
             result_json_u64(row, "untilNs", o->until_ns);
             result_json_u64(row, "group", o->group);
@@ -262,7 +262,7 @@ void page_describe_causes(cJSON *violation, struct explain *explain)
     cJSON *causes = cJSON_AddArrayToObject(violation, "causes");
     for (size_t i = count > CAUSES_MAX ? count - CAUSES_MAX : 0; i < count; i++) {
         uint64_t events[DELIVERIES_MAX];
-        cJSON *row = page_add_row(causes);
+        cJSON *row = result_json_row(causes);
         cJSON_AddNumberToObject(row, "timeNs", (double)lines[i].time_ns);
         cJSON_AddNumberToObject(row, "node", (int32_t)lines[i].node);
         cJSON *parts = cJSON_AddArrayToObject(row, "parts");

@@ -9,7 +9,7 @@
 
 cJSON *page_embed_entry(struct page_html *html)
 {
-    cJSON *entry = page_add_row(cJSON_GetObjectItem(html->manifest, "entries"));
+    cJSON *entry = result_json_row(cJSON_GetObjectItem(html->manifest, "entries"));
     cJSON_AddArrayToObject(entry, "notices");
     return entry;
 }

@@ -54,7 +54,7 @@ static bool each_row(struct reading *reading, const char *sql, row_fn visit, voi
 
 static void add_row(void *json, sqlite3_stmt *row)
 {
-    add_columns(cJSON_IsArray(json) ? page_add_row(json) : json, row);
+    add_columns(cJSON_IsArray(json) ? result_json_row(json) : json, row);
 }
 
 /* Add the rows as an array; with `name` NULL, add the columns of the only row to the object. */
@@ -212,7 +212,7 @@ cJSON *page_recording_schema(void)
     }
     cJSON *views = cJSON_AddArrayToObject(schema, "views");
     for (const struct recording_view *view = recording_outcome_views; view->name; view++) {
-        cJSON *row = page_add_row(views);
+        cJSON *row = result_json_row(views);
         cJSON_AddStringToObject(row, "name", view->name);
         cJSON_AddStringToObject(row, "sql", view->sql);
     }
