@@ -57,11 +57,6 @@ enum recording_level export_level(const struct export_request *request)
                                          : formats[request->format].level;
 }
 
-bool export_row(sqlite3_stmt *statement)
-{
-    return sqlite3_step(statement) == SQLITE_ROW;
-}
-
 enum sim_status export_done(struct export *x, sqlite3_stmt *statement)
 {
     sqlite3 *db = sqlite3_db_handle(statement);

@@ -31,7 +31,7 @@ static const char *find_view(struct export *x, sqlite3_stmt **statement)
         return NULL;
     }
     sqlite3_bind_text(*statement, 1, x->request->view, -1, SQLITE_STATIC);
-    if (export_row(*statement)) {
+    if (sqlite3_step(*statement) == SQLITE_ROW) {
         return (const char *)sqlite3_column_text(*statement, 0);
     }
     (void)reading_fail(x->reading,
@@ -63,7 +63,7 @@ enum sim_status export_csv(struct export *x)
         csv_put_cell(sqlite3_column_name(rows, i), false, x->out);
     }
     fputc('\n', x->out);
-    while (export_row(rows)) {
+    while (sqlite3_step(rows) == SQLITE_ROW) {
         for (int i = 0; i < columns; i++) {
             fputs(i ? "," : "", x->out);
             csv_put_cell(reading_text(rows, i, ""), false, x->out);

@@ -44,7 +44,8 @@ static bool add_part(struct export_history *h, const struct export_part *part)
 static enum sim_status add_parts(struct export *x, struct export_history *h, sqlite3_stmt *rows,
                                  int64_t operation, bool *more)
 {
-    for (; *more && sqlite3_column_int64(rows, 0) == operation; *more = export_row(rows)) {
+    for (; *more && sqlite3_column_int64(rows, 0) == operation;
+         *more = sqlite3_step(rows) == SQLITE_ROW) {
         const char *list = (const char *)sqlite3_column_text(rows, 5);
         const struct export_part part = {
             .function = (uint32_t)sqlite3_column_int(rows, 1),
@@ -113,8 +114,8 @@ static enum sim_status read_all(struct export *x, struct export_history *h)
         "select operation, session, function_id, outcome_id, invoke_ns, return_ns, key, value, "
         "expected, result, asked from operation order by operation");
     enum sim_status status = rows ? SIM_OK : SIM_EINVAL;
-    bool more = export_row(parts);
-    while (status == SIM_OK && export_row(rows)) {
+    bool more = sqlite3_step(parts) == SQLITE_ROW;
+    while (status == SIM_OK && sqlite3_step(rows) == SQLITE_ROW) {
         status = add_operation(x, h, rows, parts, &more);
     }
     const enum sim_status parts_status = export_done(x, parts);
@@ -292,18 +293,13 @@ static int compare_entries(const void *left, const void *right)
     return a->operation < b->operation ? -1 : a->operation > b->operation;
 }
 
-/* Operations that never ended are ended at the last time of the history. */
+/* Operations that never ended are ended at the last time of the sorted history. */
 static void end_open(struct export_history *h)
 {
     uint64_t last_ns = 0;
     for (size_t i = 0; i < h->entry_count; i++) {
-        const uint64_t time_ns = h->entries[i].time_ns;
-        last_ns = time_ns != SIM_NEVER && time_ns > last_ns ? time_ns : last_ns;
-    }
-    for (size_t i = 0; i < h->entry_count; i++) {
-        if (h->entries[i].time_ns == SIM_NEVER) {
-            h->entries[i].time_ns = last_ns;
-        }
+        last_ns = h->entries[i].time_ns == SIM_NEVER ? last_ns : h->entries[i].time_ns;
+        h->entries[i].time_ns = last_ns;
     }
 }
 
@@ -375,24 +371,20 @@ struct txn_text {
     bool first;
 };
 
-static void put_begin(struct txn_text *t, const char *what, uint64_t key)
+/* "[:r 5 nil]". A value of 0 means absent, and is written as `list`, or else as nil. */
+static void put_part(struct txn_text *t, const char *what, uint64_t key, uint64_t value,
+                     const char *list)
 {
     const struct export_notation *n = t->notation;
     fprintf(t->x->out, "%s[%s%s%s%s", t->first ? "" : n->between, n->before, what, n->after,
             n->between);
     export_put_key(t->x, t->history, t->operation, key);
-    fputs(n->between, t->x->out);
-    t->first = false;
-}
-
-/* A register's value; 0 means absent, and is written as nil. */
-static void put_register(struct export *x, const struct export_notation *n, uint64_t value)
-{
     if (value != 0) {
-        fprintf(x->out, "%" PRIu64 "]", value);
+        fprintf(t->x->out, "%s%" PRIu64 "]", n->between, value);
     } else {
-        fprintf(x->out, "%s]", n->nothing);
+        fprintf(t->x->out, "%s%s]", n->between, list ? list : n->nothing);
     }
+    t->first = false;
 }
 
 void export_put_txn(struct export *x, const struct export_notation *n,
@@ -409,26 +401,20 @@ void export_put_txn(struct export *x, const struct export_notation *n,
         }
         switch (part->function) {
         case SIM_READ:
-            put_begin(&t, "r", part->key);
-            put_register(x, n, ok ? part->result : 0);
+            put_part(&t, "r", part->key, ok ? part->result : 0, NULL);
             break;
         case SIM_CAS: /* It succeeded, so it read the expected value. */
-            put_begin(&t, "r", part->key);
-            put_register(x, n, ok ? part->expected : 0);
-            put_begin(&t, "w", part->key);
-            put_register(x, n, part->value);
+            put_part(&t, "r", part->key, ok ? part->expected : 0, NULL);
+            put_part(&t, "w", part->key, part->value, NULL);
             break;
         case SIM_WRITE:
-            put_begin(&t, "w", part->key);
-            put_register(x, n, part->value);
+            put_part(&t, "w", part->key, part->value, NULL);
             break;
         case SIM_READ_LIST:
-            put_begin(&t, "r", part->key);
-            fprintf(x->out, "%s]", ok && part->list ? part->list : n->nothing);
+            put_part(&t, "r", part->key, 0, ok ? part->list : NULL);
             break;
         default:
-            put_begin(&t, "append", part->key);
-            put_register(x, n, part->value);
+            put_part(&t, "append", part->key, part->value, NULL);
             break;
         }
     }

@@ -12,10 +12,15 @@ struct export
     FILE *out; /* export_write() checks the stream for errors at the end. */
 };
 
-/* Step to the next row; false at the end, and after an error, which export_done() reports. */
-SIM_NODISCARD bool export_row(sqlite3_stmt *statement);
 /* Finalises it. SIM_EINVAL if it ended by an error: the file is damaged. */
 SIM_NODISCARD enum sim_status export_done(struct export *x, sqlite3_stmt *statement);
+
+/* Is the time between --from and --to? */
+static inline bool export_shows(const struct export *x, uint64_t time_ns)
+{
+    return time_ns >= x->request->from_ns &&
+           (x->request->to_ns == 0 || time_ns < x->request->to_ns);
+}
 
 /* Does the model consist of transactions? */
 static inline bool export_is_txn(enum export_model model)
@@ -135,8 +140,10 @@ const char *export_fact_value(const struct export_trace *trace, const struct sim
                               uint64_t value);
 /* A record of the trace as a few words, without the name of its node: "role leader (was
  * candidate)". */
-void export_words(const struct export_trace *trace, const struct sim_record *r, char *words,
-                  size_t size_bytes);
+struct export_text {
+    char text[160];
+};
+struct export_text export_words(const struct export_trace *trace, const struct sim_record *r);
 
 /* ---- Formats -------------------------------------------------------------------------------- */
 enum sim_status export_edn(struct export *x);

@@ -100,12 +100,6 @@ static void put_slice(struct drawing *d, uint64_t pid, uint64_t tid, uint64_t fr
 
 /* ---- States ---------------------------------------------------------------------------------- */
 
-static bool is_shown(const struct drawing *d, uint64_t time_ns)
-{
-    const struct export_request *request = d->x->request;
-    return time_ns >= request->from_ns && (request->to_ns == 0 || time_ns < request->to_ns);
-}
-
 /* End the open slice, and begin the next; NULL: there is none. */
 static void change(struct drawing *d, struct lasting *lasting, uint32_t node, uint64_t tid,
                    uint64_t now_ns, const char *name)
@@ -133,25 +127,11 @@ static void change_facts(struct drawing *d, uint32_t node, uint64_t now_ns, bool
 
 static void follow_host(struct drawing *d, const struct sim_record *r)
 {
-    struct host *host = &d->hosts[r->node];
-    switch (r->kind) {
-    case SIM_REC_BOOT:
-        change(d, &host->state, r->node, TRACK_HOST, r->time_ns, NULL);
-        change_facts(d, r->node, r->time_ns, true);
-        break;
-    case SIM_REC_CRASH:
-    case SIM_REC_LEAVE:
-        change(d, &host->state, r->node, TRACK_HOST, r->time_ns, "down");
-        change_facts(d, r->node, r->time_ns, false);
-        break;
-    case SIM_REC_PAUSE:
-        change(d, &host->state, r->node, TRACK_HOST, r->time_ns, "paused");
-        break;
-    case SIM_REC_RESUME:
-        change(d, &host->state, r->node, TRACK_HOST, r->time_ns, NULL);
-        break;
-    default:
-        break;
+    const bool stops = r->kind == SIM_REC_CRASH || r->kind == SIM_REC_LEAVE;
+    const char *state = stops ? "down" : r->kind == SIM_REC_PAUSE ? "paused" : NULL;
+    change(d, &d->hosts[r->node].state, r->node, TRACK_HOST, r->time_ns, state);
+    if (stops || r->kind == SIM_REC_BOOT) {
+        change_facts(d, r->node, r->time_ns, !stops);
     }
 }
 
@@ -161,7 +141,7 @@ static void follow_fact(struct drawing *d, const struct sim_record *r)
     if (value && r->detail < SIM_FACTS_MAX) {
         change(d, &d->hosts[r->node].facts[r->detail], r->node, TRACK_FACT + r->detail, r->time_ns,
                value);
-    } else if (!value && is_shown(d, r->time_ns)) {
+    } else if (!value && export_shows(d->x, r->time_ns)) {
         const char *fact = export_word(&d->trace, "fact", d->trace.nodes[r->node].kind, r->detail);
         put_head(d, "C", pid_of(r->node), TRACK_EVENTS, r->time_ns, "fact", fact ? fact : "fact");
         fprintf(d->x->out, ",\"args\":{\"value\":%" PRId64 "}}", (int64_t)r->a);
@@ -192,7 +172,7 @@ static void put_send(struct drawing *d, size_t at)
         put_moment(d, r, "at work");
     }
     for (size_t i = event->next; i != EXPORT_NONE; i = d->trace.events[i].next) {
-        if (is_shown(d, d->trace.events[i].record.time_ns)) {
+        if (export_shows(d->x, d->trace.events[i].record.time_ns)) {
             put_flow(d, "s", r, d->trace.events[i].record.sequence);
         }
     }
@@ -209,12 +189,11 @@ static void put_event(struct drawing *d, size_t at)
 {
     const struct sim_record *r = &d->trace.events[at].record;
     const size_t send = d->trace.events[at].send;
-    char words[160];
-    export_words(&d->trace, r, words, sizeof words);
+    const struct export_text words = export_words(&d->trace, r);
     switch ((enum sim_record_kind)r->kind) {
     case SIM_REC_DELIVER:
-        put_moment(d, r, words);
-        if (send != EXPORT_NONE && is_shown(d, d->trace.events[send].record.time_ns)) {
+        put_moment(d, r, words.text);
+        if (send != EXPORT_NONE && export_shows(d->x, d->trace.events[send].record.time_ns)) {
             put_flow(d, "f", r, r->sequence);
         }
         break;
@@ -224,7 +203,7 @@ static void put_event(struct drawing *d, size_t at)
     case SIM_REC_RESUME:
     case SIM_REC_SETTING:
     case SIM_REC_INVOKE:
-        put_moment(d, r, words);
+        put_moment(d, r, words.text);
         break;
     case SIM_REC_SEND:
         put_send(d, at);
@@ -234,10 +213,10 @@ static void put_event(struct drawing *d, size_t at)
     case SIM_REC_LEAVE:
     case SIM_REC_DROP:
     case SIM_REC_RETURN:
-        put_instant(d, r, "t", words);
+        put_instant(d, r, "t", words.text);
         break;
     case SIM_REC_VIOLATION:
-        put_instant(d, r, "g", words);
+        put_instant(d, r, "g", words.text);
         break;
     default:
         break; /* Disks and clocks; facts have tracks of their own, like faults. */
@@ -251,12 +230,12 @@ static void put_events(struct drawing *d)
         if (r->node == SIM_NOBODY) {
             continue;
         }
-        if (is_shown(d, r->time_ns)) {
+        if (export_shows(d->x, r->time_ns)) {
             put_event(d, i);
         }
         if (r->kind == SIM_REC_FACT) {
             follow_fact(d, r);
-        } else {
+        } else if (r->kind <= SIM_REC_LEAVE) {
             follow_host(d, r);
         }
     }
@@ -298,7 +277,7 @@ static enum sim_status put_spans(struct drawing *d, const char *category, const 
     if (!rows) {
         return SIM_EINVAL;
     }
-    while (export_row(rows)) {
+    while (sqlite3_step(rows) == SQLITE_ROW) {
         const uint64_t id = (uint64_t)sqlite3_column_int64(rows, 0);
         const uint64_t from_ns = (uint64_t)sqlite3_column_int64(rows, 1);
         const bool ends = sqlite3_column_type(rows, 2) != SQLITE_NULL;
@@ -307,7 +286,7 @@ static enum sim_status put_spans(struct drawing *d, const char *category, const 
                                  ? pid_of((uint32_t)d->trace.node_count)
                                  : pid_of((uint32_t)sqlite3_column_int64(rows, 3));
         const char *name = reading_text(rows, 4, "?");
-        if (!is_shown(d, from_ns) && !is_shown(d, to_ns)) {
+        if (!export_shows(d->x, from_ns) && !export_shows(d->x, to_ns)) {
             continue;
         }
         put_head(d, "b", pid, TRACK_EVENTS, from_ns, category, name);

@@ -34,9 +34,7 @@ static uint32_t *clock_of(const struct clocks *c, uint32_t host)
 
 static bool is_told(const struct export *x, const struct sim_record *r)
 {
-    const struct export_request *request = x->request;
-    return r->node != SIM_NOBODY && (TOLD >> r->kind & 1) && r->time_ns >= request->from_ns &&
-           (request->to_ns == 0 || r->time_ns < request->to_ns);
+    return r->node != SIM_NOBODY && (TOLD >> r->kind & 1) && export_shows(x, r->time_ns);
 }
 
 /* Keep a send's vector until its last delivery. */
@@ -72,8 +70,6 @@ static void put_event(struct export *x, const struct clocks *c, size_t at)
 {
     const struct sim_record *r = &c->trace->events[at].record;
     const uint32_t *vector = clock_of(c, r->node);
-    char words[160];
-    export_words(c->trace, r, words, sizeof words);
     fprintf(x->out, "%s {", export_node_name(c->trace, r->node));
     const char *separator = "";
     for (uint32_t host = 0; host < c->trace->node_count; host++) {
@@ -83,7 +79,7 @@ static void put_event(struct export *x, const struct clocks *c, size_t at)
             separator = ",";
         }
     }
-    fprintf(x->out, "} t=%" PRIu64 " %s\n", r->time_ns, words);
+    fprintf(x->out, "} t=%" PRIu64 " %s\n", r->time_ns, export_words(c->trace, r).text);
 }
 
 static enum sim_status put_all(struct export *x, struct clocks *c)

@@ -2,6 +2,7 @@
 #include "reports/export/export_internal.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdlib.h>
 
 struct export_word_row { /* Sorted by what, owner and id. */
@@ -56,7 +57,7 @@ static void *read_rows(struct export *x, enum sim_status *status, const char *co
         return array;
     }
     bool good = true;
-    while (good && *count < (size_t)limit && export_row(rows)) {
+    while (good && *count < (size_t)limit && sqlite3_step(rows) == SQLITE_ROW) {
         good = read(rows, array + (*count)++ * element_bytes);
     }
     const enum sim_status done = export_done(x, rows);
@@ -174,34 +175,44 @@ const char *export_fact_value(const struct export_trace *t, const struct sim_rec
     return export_word(t, "value", 256 * t->nodes[r->node].kind + r->detail, value);
 }
 
-static void fact_words(const struct export_trace *t, const struct sim_record *r, char *words,
-                       size_t size_bytes)
+__attribute__((format(printf, 1, 2))) static struct export_text say(const char *format, ...)
+{
+    struct export_text words;
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(words.text, sizeof words.text, format, arguments);
+    va_end(arguments);
+    return words;
+}
+
+static const char *known(const char *word)
+{
+    return word ? word : "?";
+}
+
+static struct export_text fact_words(const struct export_trace *t, const struct sim_record *r)
 {
     const char *fact = export_word(t, "fact", t->nodes[r->node].kind, r->detail);
     const char *now = export_fact_value(t, r, r->a);
     const char *was = export_fact_value(t, r, r->b);
-    if (now && was) {
-        (void)snprintf(words, size_bytes, "%s %s (was %s)", fact ? fact : "fact", now, was);
-    } else {
-        (void)snprintf(words, size_bytes, "%s %" PRId64 " (was %" PRId64 ")", fact ? fact : "fact",
-                       (int64_t)r->a, (int64_t)r->b);
-    }
+    fact = fact ? fact : "fact";
+    return now && was ? say("%s %s (was %s)", fact, now, was)
+                      : say("%s %" PRId64 " (was %" PRId64 ")", fact, (int64_t)r->a, (int64_t)r->b);
 }
 
 /* "charged order 7, amount 20": what this record has of it. */
-static void tell_words(const struct export_trace *t, const struct sim_record *r, char *words,
-                       size_t size_bytes)
+static struct export_text tell_words(const struct export_trace *t, const struct sim_record *r)
 {
     const uint32_t kind = t->nodes[r->node].kind;
     const char *tell = export_word(t, "tell", kind, r->detail);
-    size_t used = (size_t)snprintf(words, size_bytes, "%s", tell ? tell : "tell");
+    struct export_text words = say("%s", tell ? tell : "tell");
     for (uint32_t i = 0; i < 2; i++) {
         const char *field = export_word(t, "field", 256 * kind + r->detail, r->size_bytes + i);
-        if (field && used < size_bytes) {
-            used += (size_t)snprintf(words + used, size_bytes - used, "%s %s %" PRIu64,
-                                     i ? "," : "", field, i ? r->b : r->a);
+        if (field) {
+            words = say("%s%s %s %" PRIu64, words.text, i ? "," : "", field, i ? r->b : r->a);
         }
     }
+    return words;
 }
 
 /* The name of the requested operation. Names of a kind's own operations need the server's kind,
@@ -215,61 +226,42 @@ static const char *function_name(const struct export_trace *t, const struct sim_
                    : NULL;
 }
 
-void export_words(const struct export_trace *t, const struct sim_record *r, char *words,
-                  size_t size_bytes)
+struct export_text export_words(const struct export_trace *t, const struct sim_record *r)
 {
     const char *peer = export_node_name(t, r->peer);
-    const char *word = NULL;
     switch ((enum sim_record_kind)r->kind) {
     case SIM_REC_SEND:
-        (void)snprintf(words, size_bytes, "send %s to %s", export_message_name(t, r), peer);
-        return;
+        return say("send %s to %s", export_message_name(t, r), peer);
     case SIM_REC_DELIVER:
-        (void)snprintf(words, size_bytes, "recv %s from %s", export_message_name(t, r), peer);
-        return;
+        return say("recv %s from %s", export_message_name(t, r), peer);
     case SIM_REC_DROP:
-        (void)snprintf(words, size_bytes, "never gets %s from %s (%s)", export_message_name(t, r),
-                       peer, sim_drop_name((uint32_t)r->b));
-        return;
+        return say("never gets %s from %s (%s)", export_message_name(t, r), peer,
+                   sim_drop_name((uint32_t)r->b));
     case SIM_REC_CRASH:
-        (void)snprintf(words, size_bytes, "crash, %" PRIu64 " unsynced records lost", r->b);
-        return;
+        return say("crash, %" PRIu64 " unsynced records lost", r->b);
     case SIM_REC_TIMER:
-        (void)snprintf(words, size_bytes, "timer %u", (unsigned)r->detail);
-        return;
+        return say("timer %u", (unsigned)r->detail);
     case SIM_REC_SYNCED:
-        (void)snprintf(words, size_bytes, r->detail == SIM_OK ? "synced" : "sync failed");
-        return;
+        return say(r->detail == SIM_OK ? "synced" : "sync failed");
     case SIM_REC_INVOKE:
-        word = function_name(t, r);
-        (void)snprintf(words, size_bytes, "invoke %s", word ? word : "?");
-        return;
+        return say("invoke %s", known(function_name(t, r)));
     case SIM_REC_RETURN:
-        word = export_word(t, "outcome", 0, r->detail);
-        (void)snprintf(words, size_bytes, "return %s", word ? word : "?");
-        return;
+        return say("return %s", known(export_word(t, "outcome", 0, r->detail)));
     case SIM_REC_FACT:
-        fact_words(t, r, words, size_bytes);
-        return;
+        return fact_words(t, r);
     case SIM_REC_FAULT:
-        word = export_word(t, "fault", 0, r->detail);
-        (void)snprintf(words, size_bytes, "fault %s %s", word ? word : "?",
-                       r->b ? "begins" : "ends");
-        return;
+        return say("fault %s %s", known(export_word(t, "fault", 0, r->detail)),
+                   r->b ? "begins" : "ends");
     case SIM_REC_SETTING:
-        word = export_word(t, "setting", t->nodes[r->node].kind, r->detail);
-        (void)snprintf(words, size_bytes, "setting %s = %" PRId64, word ? word : "?",
-                       (int64_t)r->a);
-        return;
+        return say("setting %s = %" PRId64,
+                   known(export_word(t, "setting", t->nodes[r->node].kind, r->detail)),
+                   (int64_t)r->a);
     case SIM_REC_VIOLATION:
-        word = export_word(t, "check", 0, (uint32_t)r->b << 16 | r->detail);
-        (void)snprintf(words, size_bytes, "VIOLATES %s", word ? word : "?");
-        return;
+        return say("VIOLATES %s",
+                   known(export_word(t, "check", 0, (uint32_t)r->b << 16 | r->detail)));
     case SIM_REC_TELL:
-        tell_words(t, r, words, size_bytes);
-        return;
+        return tell_words(t, r);
     default: /* boot, pause, resume, leave, ...: the name of the record is enough. */
-        (void)snprintf(words, size_bytes, "%s", sim_record_kind_name(r->kind));
-        return;
+        return say("%s", sim_record_kind_name(r->kind));
     }
 }

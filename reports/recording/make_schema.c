@@ -11,7 +11,7 @@
 
 #include "reports/recording/outcome_names.h"
 
-enum { SCHEMA_BYTES_MAX = 1 << 20, VIEWS_MAX = 64 };
+enum { SCHEMA_BYTES_MAX = 1 << 20 };
 
 static void fail(const char *what, const char *why)
 {
@@ -41,17 +41,10 @@ static void execute(sqlite3 *db, const char *sql)
 }
 
 /* Drop the tables that level outcome does not have. */
-static void drop_history(sqlite3 *db)
-{
-    static const char *const tables[] = {"node",     "setting", "fault",  "operation",
-                                         "outage",   "part",    "event",  "log",
-                                         "produced", "backlog", "stored", "lost_write"};
-    char sql[64];
-    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
-        snprintf(sql, sizeof sql, "drop table %s", tables[i]);
-        execute(db, sql);
-    }
-}
+static const char drop_history[] =
+    "drop table node; drop table setting; drop table fault; drop table operation; "
+    "drop table outage; drop table part; drop table event; drop table log; "
+    "drop table produced; drop table backlog; drop table stored; drop table lost_write";
 
 static void add_name(void *context, const char *what, uint32_t id, const char *text)
 {
@@ -76,40 +69,28 @@ static void write_bytes(FILE *out, const char *name, const unsigned char *bytes,
 /* The views that still work now that the tables of the history are gone. */
 static void write_views(FILE *out, sqlite3 *db)
 {
-    static char names[VIEWS_MAX][64];
-    static char *texts[VIEWS_MAX];
-    size_t count = 0;
+    sqlite3_str *drops = sqlite3_str_new(db);
     sqlite3_stmt *views;
     sqlite3_prepare_v2(db, "select name, sql from sqlite_schema where type = 'view'", -1, &views,
                        NULL);
-    while (count < VIEWS_MAX && sqlite3_step(views) == SQLITE_ROW) {
-        snprintf(names[count], sizeof names[count], "%s", sqlite3_column_text(views, 0));
-        texts[count++] = sqlite3_mprintf("%s", sqlite3_column_text(views, 1));
-    }
-    sqlite3_finalize(views);
-
     fputs("const struct recording_view recording_outcome_views[] = {\n", out);
-    for (size_t i = 0; i < count; i++) {
-        sqlite3_stmt *probe;
-        char sql[96];
-        snprintf(sql, sizeof sql, "select * from %.63s", names[i]);
-        if (sqlite3_prepare_v2(db, sql, -1, &probe, NULL) == SQLITE_OK) {
-            fprintf(out, "{\"%s\", (const char[]){", names[i]);
-            for (const char *c = texts[i]; *c; c++) {
+    while (sqlite3_step(views) == SQLITE_ROW) {
+        const unsigned char *name = sqlite3_column_text(views, 0);
+        char probe[96];
+        snprintf(probe, sizeof probe, "select * from %.63s", name);
+        if (sqlite3_exec(db, probe, NULL, NULL, NULL) == SQLITE_OK) {
+            fprintf(out, "{\"%s\", (const char[]){", name);
+            for (const char *c = (const char *)sqlite3_column_text(views, 1); *c; c++) {
                 fprintf(out, "%d,", *c);
             }
             fputs("0}},\n", out);
         }
-        sqlite3_finalize(probe);
+        sqlite3_str_appendf(drops, "drop view %s;", name);
     }
+    sqlite3_finalize(views);
     fputs("{NULL, NULL}};\n", out);
-
-    for (size_t i = 0; i < count; i++) { /* Only now, because views use each other. */
-        char sql[96];
-        snprintf(sql, sizeof sql, "drop view %.63s", names[i]);
-        execute(db, sql);
-        sqlite3_free(texts[i]);
-    }
+    execute(db, sqlite3_str_value(drops)); /* Only now, because views use each other. */
+    sqlite3_free(sqlite3_str_finish(drops));
 }
 
 int main(int count, char **arguments)
@@ -124,7 +105,7 @@ int main(int count, char **arguments)
         fail(arguments[2], "cannot be written");
     }
     execute(db, schema);
-    drop_history(db);
+    execute(db, drop_history);
     recording_each_outcome_name(add_name, db);
 
     fputs("/* Made from schema.sql by make_schema.c. */\n#include \"reports/recording/schema.h\"\n",
