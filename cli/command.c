@@ -17,10 +17,9 @@ const struct command *command_find(const char *name)
 {
     struct suggestion suggestion = {.word = name};
     for (const struct command *c = commands; c->name; c++) {
-        if (strcmp(c->name, name) == 0) {
+        if (suggest_consider(&suggestion, c->name)) {
             return c;
         }
-        suggest_consider(&suggestion, c->name);
     }
     errors_add("there is no command '%s'%s\nSee: %s help --all", name,
                suggest_text(&suggestion, "").text, shell_program());

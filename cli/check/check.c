@@ -409,13 +409,8 @@ static int check_all(const struct check_file *request, const struct check_paths 
 static bool check_model(const char *name)
 {
     struct suggestion suggestion = {.word = name};
-    for (const char *const *model = check_log_models; name && *model; model++) {
-        if (strcmp(name, *model) == 0) {
-            return true;
-        }
-        suggest_consider(&suggestion, *model);
-    }
-    if (!name || sim_model_find(name) || sim_txn_model_find(name) != SIM_TXN_MODEL_COUNT) {
+    if (!name || suggest_among(&suggestion, check_log_models) >= 0 || sim_model_find(name) ||
+        sim_txn_model_find(name) != SIM_TXN_MODEL_COUNT) {
         return true;
     }
     for (size_t i = 0; i < sim_model_count; i++) {
@@ -436,10 +431,9 @@ static bool check_type(const char *name)
     for (uint32_t i = 0; name && i < SIM_OBJECT_COUNT + OTHERS; i++) {
         const char *type =
             i < SIM_OBJECT_COUNT ? sim_object_names[i] : others[i - SIM_OBJECT_COUNT];
-        if (strcmp(name, type) == 0) {
+        if (suggest_consider(&suggestion, type)) {
             return true;
         }
-        suggest_consider(&suggestion, type);
     }
     char types[160] = "";
     for (uint32_t i = 0; i < SIM_OBJECT_COUNT; i++) {

@@ -29,9 +29,7 @@ static bool load_plain(struct load *l, const struct json_at *at, enum units_clas
             return true;
         }
         struct suggestion suggestion = {.word = text};
-        for (size_t i = 0; regions_jitters[i]; i++) {
-            suggest_consider(&suggestion, regions_jitters[i]);
-        }
+        suggest_among(&suggestion, regions_jitters);
         return load_unknown(l, at, "jitter table", &suggestion, "known: planetlab, cloud, devices");
     }
     uint64_t low = 0;
@@ -44,30 +42,11 @@ static bool load_plain(struct load *l, const struct json_at *at, enum units_clas
     return true;
 }
 
-/* A figure without a unit, such as sigma, in millionths. */
-static bool load_millionths(struct load *l, const struct json_at *object, const char *key,
-                            uint64_t *value)
+static bool load_parameter(struct load *l, const struct json_at *object, const char *key,
+                           enum units_class class, uint64_t *value)
 {
     struct json_at at;
-    return load_required(l, object, key, &at) && load_quantity(l, &at, UNITS_SHARE, value);
-}
-
-static bool load_lognormal(struct load *l, const struct json_at *at, enum units_class class,
-                           struct sim_dist *dist)
-{
-    struct json_at median;
-    dist->kind = SIM_DIST_LOGNORMAL;
-    return load_object(l, at, LOAD_LOGNORMAL) && load_required(l, at, "median", &median) &&
-           load_quantity(l, &median, class, &dist->a) && load_millionths(l, at, "sigma", &dist->b);
-}
-
-static bool load_pareto(struct load *l, const struct json_at *at, enum units_class class,
-                        struct sim_dist *dist)
-{
-    struct json_at minimum;
-    dist->kind = SIM_DIST_PARETO;
-    return load_object(l, at, LOAD_PARETO) && load_required(l, at, "minimum", &minimum) &&
-           load_quantity(l, &minimum, class, &dist->a) && load_millionths(l, at, "alpha", &dist->b);
+    return load_required(l, object, key, &at) && load_quantity(l, &at, class, value);
 }
 
 /* Load the value of a key such as "exponential", in a distribution or a mixture's part. */
@@ -75,10 +54,16 @@ static bool load_shape(struct load *l, const struct json_at *at, enum units_clas
                        struct sim_dist *dist)
 {
     if (strcmp(at->key, "lognormal") == 0) {
-        return load_lognormal(l, at, class, dist);
+        dist->kind = SIM_DIST_LOGNORMAL;
+        return load_object(l, at, LOAD_LOGNORMAL) &&
+               load_parameter(l, at, "median", class, &dist->a) &&
+               load_parameter(l, at, "sigma", UNITS_SHARE, &dist->b);
     }
     if (strcmp(at->key, "pareto") == 0) {
-        return load_pareto(l, at, class, dist);
+        dist->kind = SIM_DIST_PARETO;
+        return load_object(l, at, LOAD_PARETO) &&
+               load_parameter(l, at, "minimum", class, &dist->a) &&
+               load_parameter(l, at, "alpha", UNITS_SHARE, &dist->b);
     }
     if (strcmp(at->key, "exponential") == 0) {
         dist->kind = SIM_DIST_EXPONENTIAL;
@@ -177,7 +162,8 @@ static bool load_described(struct load *l, const struct json_at *at, enum units_
     struct json_at shape;
     const size_t errors = l->scenario->error_count;
     if (!load_object(l, at, LOAD_DISTRIBUTION) || l->scenario->error_count != errors ||
-        !load_key_quantity(l, at, "cap", class, &dist->cap) || !only_shape(l, at, "cap", &shape)) {
+        (json_member(at, "cap").json && !load_parameter(l, at, "cap", class, &dist->cap)) ||
+        !only_shape(l, at, "cap", &shape)) {
         return false;
     }
     if (strcmp(shape.key, "mixture") == 0) {

@@ -133,8 +133,6 @@ bool load_keys(struct load *l, const struct json_at *at, const char *name,
                const struct sim_knob *keys, const struct sim_knob *knobs, uint32_t fields);
 /* The same of a step of a script, which asks nodes of `kind`. */
 bool load_step_object(struct load *l, const struct json_at *at, const struct sim_node_kind *kind);
-/* The same of an object of knobs. */
-bool load_knob_object(struct load *l, const struct json_at *at, const struct sim_knob *object);
 /* An array of at most `limit` elements. */
 bool load_array(struct load *l, const struct json_at *at, uint32_t limit);
 /* Load each element of the array at `key`, if the object has one. */
@@ -175,8 +173,6 @@ bool load_choice(struct load *l, const struct json_at *at, const char *what,
 /* A name for a thing: a letter, then letters, digits, '_', '-' or '.', short enough. */
 bool load_name(struct load *l, const struct json_at *at, size_t length_max, const char **name);
 
-bool load_key_quantity(struct load *l, const struct json_at *object, const char *key,
-                       enum units_class class, uint64_t *value);
 bool load_key_count(struct load *l, const struct json_at *object, const char *key, uint64_t minimum,
                     uint64_t maximum, uint64_t *value);
 bool load_key_choice(struct load *l, const struct json_at *object, const char *key,

@@ -22,10 +22,9 @@ static uint32_t find_feature(const struct sim_node_kind *kind, enum load_feature
 {
     const char *name;
     for (uint32_t i = 0; (name = feature_name(kind, feature, i)) != NULL; i++) {
-        if (strcmp(name, word) == 0) {
+        if (suggest_consider(suggestion, name)) {
             return i;
         }
-        suggest_consider(suggestion, name);
     }
     return UINT32_MAX;
 }

@@ -16,8 +16,8 @@ static bool load_two_sides(struct load *l, const struct json_at *at, struct sim_
     if (cJSON_GetArraySize(at->json) != 2) {
         return load_expected(l, at, "two sides, such as [[\"n1\", \"n2\"], [\"n3\"]]");
     }
-    const struct json_at first = json_element(at, at->json->child, 0);
-    const struct json_at second = json_element(at, at->json->child->next, 1);
+    const struct json_at first = json_first(at);
+    const struct json_at second = json_next(&first);
     const bool good = load_selection(l, &first, 0, &fault->targets);
     return load_selection(l, &second, 0, &fault->peers) && good;
 }

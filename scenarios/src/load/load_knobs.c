@@ -3,11 +3,6 @@
 
 #include "scenarios/src/load/load.h"
 
-static bool has(const struct json_at *object, const char *key)
-{
-    return cJSON_GetObjectItemCaseSensitive(object->json, key) != NULL;
-}
-
 /* ---- Knobs by their tables ---------------------------------------------------------------- */
 
 /* An amount with a unit, within the knob's limits. */
@@ -137,13 +132,13 @@ bool load_row(struct load *l, const struct json_at *object, const struct sim_kno
     if (!member.json) {
         return !(k->flags & SIM_KNOB_REQUIRED) || load_required(l, object, k->name, &member);
     }
-    if (k->needs && !has(object, k->needs)) {
+    if (k->needs && !json_member(object, k->needs).json) {
         return load_error_key(l, &member, "\"%s\" does nothing without \"%s\"", k->name, k->needs);
     }
     if (k->type != SIM_KNOB_OBJECT) {
         return load_knob(l, &member, k, knobs);
     }
-    const bool good = load_knob_object(l, &member, k);
+    const bool good = load_keys(l, &member, k->name, sim_knob_inside(k), NULL, 0);
     if (good) {
         load_knobs(l, &member, sim_knob_inside(k), (char *)knobs + k->offset);
     }
@@ -167,7 +162,7 @@ uint32_t load_knobs(struct load *l, const struct json_at *at, const struct sim_k
 void load_link_knobs(struct load *l, const struct json_at *at, struct sim_link_change *change)
 {
     sim_link_knobs_init(&change->knobs);
-    change->knobs.use_base = !has(at, "latency");
+    change->knobs.use_base = !json_member(at, "latency").json;
     change->fields = load_knobs(l, at, sim_link_table, &change->knobs);
     if (change->fields >> SIM_LINK_LATENCY & 1) {
         change->fields |= UINT32_C(1) << SIM_LINK_USE_BASE;
@@ -190,8 +185,8 @@ bool load_ends(struct load *l, const struct json_at *at, unsigned flags, struct 
         if (!cJSON_IsArray(between.json) || cJSON_GetArraySize(between.json) != 2) {
             return load_expected(l, &between, "two selections, such as [\"n1\", \"zone:a\"]");
         }
-        const struct json_at first = json_element(&between, between.json->child, 0);
-        const struct json_at second = json_element(&between, between.json->child->next, 1);
+        const struct json_at first = json_first(&between);
+        const struct json_at second = json_next(&first);
         const bool good = load_selection(l, &first, flags, from);
         return load_selection(l, &second, flags, to) && good;
     }

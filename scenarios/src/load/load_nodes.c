@@ -102,7 +102,6 @@ bool load_setting(struct load *l, const struct json_at *at, const struct sim_set
     bool flag = false;
     uint32_t number = 0;
     struct sim_value loaded = {0, 0};
-    char what[80];
     bool good;
     switch (setting->type) {
     case SIM_SETTING_BOOL:
@@ -110,8 +109,7 @@ bool load_setting(struct load *l, const struct json_at *at, const struct sim_set
         loaded = (struct sim_value){flag, flag};
         break;
     case SIM_SETTING_CHOICE:
-        snprintf(what, sizeof what, "%.60s", setting->name);
-        good = load_choice(l, at, what, setting->choices, &number);
+        good = load_choice(l, at, setting->name, setting->choices, &number);
         loaded = (struct sim_value){number, number};
         break;
     case SIM_SETTING_GROUP:
@@ -132,11 +130,10 @@ bool load_setting_name(struct load *l, const struct json_at *at, const struct si
 {
     struct suggestion suggestion = {.word = at->key};
     for (uint32_t i = 0; i < kind->setting_count; i++) {
-        if (strcmp(kind->settings[i].name, at->key) == 0) {
+        if (suggest_consider(&suggestion, kind->settings[i].name)) {
             *setting = i;
             return true;
         }
-        suggest_consider(&suggestion, kind->settings[i].name);
     }
     if (load_respell(l, at, true, suggestion.nearest)) {
         return load_setting_name(l, at, kind, setting);
@@ -270,11 +267,7 @@ static void load_bugs(struct load *l, const struct json_at *at, const struct sim
 static void member_name(char *name, size_t size_bytes, const char *group, uint64_t number,
                         uint64_t count)
 {
-    if (count == 1) {
-        snprintf(name, size_bytes, "%s", group);
-    } else {
-        snprintf(name, size_bytes, "%s%" PRIu64, group, number);
-    }
+    snprintf(name, size_bytes, count == 1 ? "%s" : "%s%" PRIu64, group, number);
 }
 
 static bool is_taken(const struct sim_plan *plan, const char *name)

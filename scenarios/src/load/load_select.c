@@ -93,42 +93,13 @@ static bool select_within(struct load *l, const struct json_at *at, const char *
     }
     struct suggestion suggestion = {.word = word + length + 1};
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        if (strcmp(plan->groups[g].name, suggestion.word) == 0) {
+        if (suggest_consider(&suggestion, plan->groups[g].name)) {
             return (words[i].kind != SIM_SELECT_LEADER || check_has_leader(l, at, g)) &&
                    add(l, at, selection, words[i].kind, SIM_IN_GROUP(g));
         }
-        suggest_consider(&suggestion, plan->groups[g].name);
     }
     return l->groups_are_known &&
            load_unknown(l, at, "group of nodes", &suggestion, "groups are the names in \"nodes\"");
-}
-
-static bool select_group(struct load *l, const struct json_at *at, const char *word,
-                         struct sim_selection *selection, bool *found)
-{
-    const struct sim_plan *plan = l->plan;
-    *found = true;
-    for (uint32_t i = 0; i < plan->group_count; i++) {
-        const struct sim_plan_group *group = &plan->groups[i];
-        if (strcmp(group->name, word) == 0) {
-            return group->node_count == 1
-                       ? add(l, at, selection, SIM_SELECT_NODE, group->first_node)
-                       : add(l, at, selection, SIM_SELECT_GROUP, i);
-        }
-    }
-    for (uint32_t i = 0; i < plan->workload_count; i++) {
-        const struct sim_workload *w = &plan->workloads[i];
-        for (uint32_t k = 0; strcmp(w->name, word) == 0; k++) {
-            if (k == w->client_count) {
-                return true;
-            }
-            if (!add(l, at, selection, SIM_SELECT_NODE, w->first_client + k)) {
-                return false;
-            }
-        }
-    }
-    *found = false;
-    return false;
 }
 
 static void unknown_name(struct load *l, const struct json_at *at, const char *word,
@@ -176,9 +147,20 @@ static bool select_name(struct load *l, const struct json_at *at, const char *wo
     if (strncmp(word, "zone:", 5) == 0 || strncmp(word, "region:", 7) == 0) {
         return select_place(l, at, word, selection);
     }
-    good = select_group(l, at, word, selection, &found);
-    if (found) {
-        return good;
+    const uint32_t group = LOAD_FIND(l->plan, group, word);
+    if (group < l->plan->group_count) {
+        return l->plan->groups[group].node_count == 1
+                   ? add(l, at, selection, SIM_SELECT_NODE, l->plan->groups[group].first_node)
+                   : add(l, at, selection, SIM_SELECT_GROUP, group);
+    }
+    const uint32_t workload = LOAD_FIND(l->plan, workload, word);
+    if (workload < l->plan->workload_count) {
+        const struct sim_workload *w = &l->plan->workloads[workload];
+        uint32_t k = 0;
+        while (k < w->client_count && add(l, at, selection, SIM_SELECT_NODE, w->first_client + k)) {
+            k++;
+        }
+        return k == w->client_count;
     }
     const uint32_t node = LOAD_FIND(l->plan, node, word);
     if (node < l->plan->node_count) {

@@ -86,12 +86,6 @@ bool load_error_key(struct load *l, const struct json_at *at, const char *format
     return false;
 }
 
-/* A number as JSON has it; 15 digits give back every decimal of at most 15 digits. */
-static void format_number(const cJSON *json, char *text, size_t size_bytes)
-{
-    snprintf(text, size_bytes, "%.15g", json->valuedouble);
-}
-
 bool load_expected(struct load *l, const struct json_at *at, const char *expected)
 {
     const cJSON *json = at->json;
@@ -100,9 +94,7 @@ bool load_expected(struct load *l, const struct json_at *at, const char *expecte
         const bool cut = strlen(json->valuestring) > 40;
         snprintf(found, sizeof found, "\"%.40s%s\"", json->valuestring, cut ? "..." : "");
     } else if (cJSON_IsNumber(json)) {
-        char number[32];
-        format_number(json, number, sizeof number);
-        snprintf(found, sizeof found, "the number %s", number);
+        snprintf(found, sizeof found, "the number %.15g", json->valuedouble);
     } else {
         snprintf(found, sizeof found, "%s",
                  cJSON_IsObject(json)  ? "an object"
@@ -158,9 +150,7 @@ static void unknown_key(struct load *l, const struct json_at *at, const char *co
                         const char *object_name)
 {
     struct suggestion suggestion = {.word = at->key};
-    for (const char *const *key = keys; *key; key++) {
-        suggest_consider(&suggestion, *key);
-    }
+    suggest_among(&suggestion, keys);
     if (load_respell(l, at, true, suggestion.nearest)) {
         return;
     }
@@ -261,11 +251,6 @@ bool load_step_object(struct load *l, const struct json_at *at, const struct sim
                      0);
 }
 
-bool load_knob_object(struct load *l, const struct json_at *at, const struct sim_knob *object)
-{
-    return load_keys(l, at, object->name, sim_knob_inside(object), NULL, 0);
-}
-
 bool load_array(struct load *l, const struct json_at *at, uint32_t limit)
 {
     if (!cJSON_IsArray(at->json)) {
@@ -302,7 +287,8 @@ static const char *quantity_text(struct load *l, const struct json_at *at, enum 
 {
     const bool bare = class == UNITS_SHARE || class == UNITS_COUNT;
     if (cJSON_IsNumber(at->json) && bare) {
-        format_number(at->json, number, 32);
+        /* 15 digits give back every decimal of at most 15 digits. */
+        snprintf(number, 32, "%.15g", at->json->valuedouble);
         return number;
     }
     if (!cJSON_IsString(at->json)) {
@@ -318,15 +304,8 @@ bool load_quantity(struct load *l, const struct json_at *at, enum units_class cl
     char number[32];
     char problem[UNITS_PROBLEM_MAX];
     const char *text = quantity_text(l, at, class, number);
-    if (!text) {
-        return false;
-    }
-    uint64_t parsed = 0;
-    if (units_parse(text, class, &parsed, problem)) {
-        return load_error(l, at, "\"%.40s\": %s", text, problem);
-    }
-    *value = parsed;
-    return true;
+    return text && (!units_parse(text, class, value, problem) ||
+                    load_error(l, at, "\"%.40s\": %s", text, problem));
 }
 
 bool load_signed(struct load *l, const struct json_at *at, enum units_class class, int64_t *value)
@@ -334,15 +313,8 @@ bool load_signed(struct load *l, const struct json_at *at, enum units_class clas
     char number[32];
     char problem[UNITS_PROBLEM_MAX];
     const char *text = quantity_text(l, at, class, number);
-    if (!text) {
-        return false;
-    }
-    int64_t parsed = 0;
-    if (units_parse_signed(text, class, &parsed, problem)) {
-        return load_error(l, at, "\"%.40s\": %s", text, problem);
-    }
-    *value = parsed;
-    return true;
+    return text && (!units_parse_signed(text, class, value, problem) ||
+                    load_error(l, at, "\"%.40s\": %s", text, problem));
 }
 
 bool load_range(struct load *l, const struct json_at *at, enum units_class class, uint64_t *low,
@@ -398,37 +370,20 @@ bool load_bool(struct load *l, const struct json_at *at, bool *value)
     return true;
 }
 
-/* The choice that a number names: `"acks": 1` is as good as `"acks": "1"`. */
-static bool choose_number(const cJSON *json, const char *const *choices, uint32_t *value)
-{
-    char word[32];
-    snprintf(word, sizeof word, "%.17g", json->valuedouble);
-    for (uint32_t i = 0; cJSON_IsNumber(json) && choices[i]; i++) {
-        if (strcmp(choices[i], word) == 0) {
-            *value = i;
-            return true;
-        }
-    }
-    return false;
-}
-
 bool load_choice(struct load *l, const struct json_at *at, const char *what,
                  const char *const *choices, uint32_t *value)
 {
-    const char *word;
-    if (choose_number(at->json, choices, value)) {
-        return true;
-    }
-    if (!load_text(l, at, &word)) {
+    char number[32]; /* `"acks": 1` is as good as `"acks": "1"`. */
+    snprintf(number, sizeof number, "%.17g", at->json->valuedouble);
+    struct suggestion suggestion = {.word = number};
+    const bool numbered = cJSON_IsNumber(at->json) && suggest_is_listed(choices, number);
+    if (!numbered && !load_text(l, at, &suggestion.word)) {
         return false;
     }
-    struct suggestion suggestion = {.word = word};
-    for (uint32_t i = 0; choices[i]; i++) {
-        if (strcmp(choices[i], word) == 0) {
-            *value = i;
-            return true;
-        }
-        suggest_consider(&suggestion, choices[i]);
+    const int place = suggest_among(&suggestion, choices);
+    if (place >= 0) {
+        *value = (uint32_t)place;
+        return true;
     }
     if (load_respell(l, at, false, suggestion.nearest)) {
         return load_choice(l, at, what, choices, value);
@@ -460,13 +415,6 @@ bool load_name(struct load *l, const struct json_at *at, size_t length_max, cons
     }
     *name = text;
     return true;
-}
-
-bool load_key_quantity(struct load *l, const struct json_at *object, const char *key,
-                       enum units_class class, uint64_t *value)
-{
-    const struct json_at at = json_member(object, key);
-    return !at.json || load_quantity(l, &at, class, value);
 }
 
 bool load_key_count(struct load *l, const struct json_at *object, const char *key, uint64_t minimum,
@@ -534,11 +482,10 @@ bool load_listed(struct load *l, const struct json_at *at, const struct load_lis
     }
     for (uint32_t i = 0; i < list->count; i++) {
         const char *name = (const char *)list->rows + i * list->row_bytes;
-        if (strcmp(name, suggestion.word) == 0) {
+        if (suggest_consider(&suggestion, name)) {
             *index = i;
             return true;
         }
-        suggest_consider(&suggestion, name);
     }
     return list->what && load_unknown(l, at, list->what, &suggestion, list->hint);
 }

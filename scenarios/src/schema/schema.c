@@ -31,21 +31,10 @@ static void put_lists(cJSON *defs)
     schema_all_names(defs, "shape", load_partition_shapes);
 }
 
-/* The definitions of values.schema. */
-static cJSON *load_values(void)
-{
-    for (size_t i = 0; i < data_file_count; i++) {
-        if (strcmp(data_files[i].name, "values") == 0) {
-            return cJSON_Parse(data_files[i].text);
-        }
-    }
-    return NULL;
-}
-
 char *scenario_schema(void)
 {
     cJSON *root = cJSON_CreateObject();
-    cJSON *defs = load_values();
+    cJSON *defs = cJSON_Parse(data_text("", "values"));
     write_text(root, "$schema", "https://json-schema.org/draft/2020-12/schema");
     write_text(root, "title", "Fallacy scenario");
     schema_object(root, &load_objects[LOAD_SCENARIO]);

@@ -47,33 +47,13 @@ void schema_fault(cJSON *schema)
 
 /* ---- Random faults -------------------------------------------------------------------------- */
 
-static bool has_strength(uint32_t family)
-{
-    return sim_swarm_infos[family].strength_ppm != 0;
-}
-
-static bool has_amount(uint32_t family)
-{
-    return sim_swarm_infos[family].amount != 0;
-}
-
-static bool may_hit_majority(uint32_t family)
-{
-    return sim_swarm_infos[family].may_hit_majority;
-}
-
-static bool has_command(uint32_t family)
-{
-    return family == SIM_SWARM_COMMAND;
-}
-
 /* What "amount" is depends on the family, and commands must have a name. */
 static void put_amounts(cJSON *schema)
 {
     cJSON *rules = write_array(schema, "allOf");
     for (uint32_t i = 0; i < SIM_SWARM_FAMILY_COUNT; i++) {
         const uint32_t amount = sim_swarm_infos[i].amount;
-        if (!amount && !has_command(i)) {
+        if (!amount && i != SIM_SWARM_COMMAND) {
             continue;
         }
         cJSON *rule = write_element(rules);
@@ -94,21 +74,18 @@ static void put_amounts(cJSON *schema)
 /* Some keys are for some families only. */
 void schema_families(cJSON *schema)
 {
-    static const struct {
-        const char *key;
-        bool (*has)(uint32_t family);
-    } keys[] = {{"strength", has_strength},
-                {"amount", has_amount},
-                {"majority", may_hit_majority},
-                {"command", has_command}};
+    static const char *const keys[] = {"strength", "amount", "majority", "command"};
     cJSON *rules = write_object(schema, "dependentSchemas");
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        cJSON *properties = write_object(write_object(rules, keys[i].key), "properties");
+        cJSON *properties = write_object(write_object(rules, keys[i]), "properties");
         cJSON *one = write_array(write_object(properties, "family"), "enum");
         cJSON *many =
             write_array(write_object(write_object(properties, "families"), "items"), "enum");
         for (uint32_t family = 0; family < SIM_SWARM_FAMILY_COUNT; family++) {
-            if (keys[i].has(family)) {
+            const struct sim_swarm_info *info = &sim_swarm_infos[family];
+            const bool has_key[] = {info->strength_ppm != 0, info->amount != 0,
+                                    info->may_hit_majority, family == SIM_SWARM_COMMAND};
+            if (has_key[i]) {
                 write_string(one, sim_swarm_family_name(family));
                 write_string(many, sim_swarm_family_name(family));
             }

@@ -39,11 +39,9 @@ static int choose(struct reader *r, const struct json_at *at, const char *what, 
                   const char *const *words)
 {
     struct suggestion suggestion = {.word = word};
-    for (int i = 0; words[i]; i++) {
-        if (strcmp(words[i], word) == 0) {
-            return i;
-        }
-        suggest_consider(&suggestion, words[i]);
+    const int place = suggest_among(&suggestion, words);
+    if (place >= 0) {
+        return place;
     }
     if (suggestion.nearest) {
         complain(r, at, "there is no %s \"%.60s\"; did you mean \"%s\"?", what, word,

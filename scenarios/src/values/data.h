@@ -12,4 +12,7 @@ struct data_file {
 extern const struct data_file data_files[];
 extern const size_t data_file_count;
 
+/* The text of the file whose name has these two parts; NULL if there is none. */
+const char *data_text(const char *prefix, const char *name);
+
 #endif

@@ -13,7 +13,7 @@ const char *const regions_matrices[] = {"aws-2025",   "aws-2020", "gcp-2020",
                                         "azure-2026", "ibm-2026", NULL};
 const char *const regions_jitters[] = {"planetlab", "cloud", "devices", NULL};
 
-static const char *find_text(const char *prefix, const char *name)
+const char *data_text(const char *prefix, const char *name)
 {
     char full[64];
     snprintf(full, sizeof full, "%s%s", prefix, name);
@@ -27,7 +27,7 @@ static const char *find_text(const char *prefix, const char *name)
 
 struct regions *regions_load(const char *matrix)
 {
-    const char *text = suggest_is_listed(regions_matrices, matrix) ? find_text("", matrix) : NULL;
+    const char *text = suggest_is_listed(regions_matrices, matrix) ? data_text("", matrix) : NULL;
     struct regions *regions = text ? calloc(1, sizeof *regions) : NULL;
     char *copy = regions ? strdup(text) : NULL;
     struct regions_problem problem;
@@ -62,7 +62,7 @@ uint32_t regions_add(struct regions *regions, const char *name)
 
 bool regions_jitter(const char *name, struct sim_dist *dist)
 {
-    const char *p = suggest_is_listed(regions_jitters, name) ? find_text("jitter-", name) : NULL;
+    const char *p = suggest_is_listed(regions_jitters, name) ? data_text("jitter-", name) : NULL;
     if (!p) {
         return false;
     }

@@ -40,7 +40,7 @@ size_t suggest_distance(const char *a, const char *b)
     return rows[a_length % 3][b_length];
 }
 
-void suggest_consider(struct suggestion *suggestion, const char *candidate)
+bool suggest_consider(struct suggestion *suggestion, const char *candidate)
 {
     const size_t length = strlen(suggestion->word);
     const size_t limit = length < 3 ? 1 : (length + 1) / 3;
@@ -48,12 +48,22 @@ void suggest_consider(struct suggestion *suggestion, const char *candidate)
     const bool is_part =
         (length >= 4 && strstr(candidate, suggestion->word)) ||
         (length == 3 && strncmp(candidate, suggestion->word, 3) == 0 && candidate[3] == '_');
-    if ((distance > limit && !is_part) || distance >= strlen(candidate) ||
-        (suggestion->nearest && distance >= suggestion->distance)) {
-        return;
+    if ((distance <= limit || is_part) && distance < strlen(candidate) &&
+        (!suggestion->nearest || distance < suggestion->distance)) {
+        suggestion->nearest = candidate;
+        suggestion->distance = distance;
     }
-    suggestion->nearest = candidate;
-    suggestion->distance = distance;
+    return strcmp(suggestion->word, candidate) == 0;
+}
+
+int suggest_among(struct suggestion *suggestion, const char *const *names)
+{
+    for (int i = 0; names[i]; i++) {
+        if (suggest_consider(suggestion, names[i])) {
+            return i;
+        }
+    }
+    return -1;
 }
 
 void suggest_checks(struct suggestion *suggestion, const struct sim_plan *plan)

@@ -13,8 +13,10 @@ struct suggestion {
 
 /* Consider a candidate: the nearest one wins, and the first among equals. A name is near if it
  * takes edits of at most a third of the word's letters (at least one), or if it contains the
- * word. */
-void suggest_consider(struct suggestion *suggestion, const char *candidate);
+ * word. Returns whether it is the word itself. */
+bool suggest_consider(struct suggestion *suggestion, const char *candidate);
+/* Consider a NULL-terminated list. Returns the place of the word in it, or -1. */
+int suggest_among(struct suggestion *suggestion, const char *const *names);
 /* "; did you mean 'NAME'?", or "" if nothing is near. `prefix` stands before the name. */
 struct suggestion_text {
     char text[128];

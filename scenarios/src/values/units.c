@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "scenarios/src/text/decode.h"
+#include "sim/base/text.h"
 
 struct unit {
     const char *name;
@@ -199,15 +200,10 @@ static const char *skip_blanks(const char *text)
 /* "ns, us, ms, s, min, h or d" */
 static const char *list_units(enum units_class class, char list[UNITS_PROBLEM_MAX])
 {
-    size_t used = 0;
     list[0] = '\0';
-    for (const struct unit *u = classes[class].units; u->name; u++) {
-        if (u->name[0] == '\0') {
-            continue;
-        }
-        const char *before = used == 0 ? "" : u[1].name && u[1].name[0] ? ", " : " or ";
-        const int n = snprintf(list + used, UNITS_PROBLEM_MAX - used, "%s%s", before, u->name);
-        used += n > 0 && used + (size_t)n < UNITS_PROBLEM_MAX ? (size_t)n : 0;
+    for (const struct unit *u = classes[class].units; u->name && u->name[0]; u++) {
+        const char *before = !list[0] ? "" : u[1].name && u[1].name[0] ? ", " : " or ";
+        sim_append(list, UNITS_PROBLEM_MAX, "%s%s", before, u->name);
     }
     return list;
 }
@@ -222,11 +218,19 @@ static const char *unit_problem(enum units_class class, const char *unit,
     if (unit[0] == '\0') {
         return say(problem, "%s needs a unit: %s", classes[class].name, list_units(class, list));
     }
-    char shown[16];
-    snprintf(shown, sizeof shown, "%.12s", unit);
-    snprintf(problem, UNITS_PROBLEM_MAX, "\"%s\" is not a unit of %s: %s", shown,
+    snprintf(problem, UNITS_PROBLEM_MAX, "\"%.12s\" is not a unit of %s: %s", unit,
              classes[class].name, list_units(class, list));
     return problem;
+}
+
+/* The unit of the class's values; "" if it has no name. */
+static const char *smallest_unit(enum units_class class)
+{
+    const struct unit *u = classes[class].units;
+    while (u->name && (u->factor != 1 || u->divisor != 1)) {
+        u++;
+    }
+    return u->name ? u->name : "";
 }
 
 /* One number and its unit; advances *rest beyond them, and beyond the blanks that follow. */
@@ -275,12 +279,9 @@ static const char *parse_part(const char **rest, enum units_class class, uint64_
     d.digits /= by_digits;
     below /= by_digits;
     if (below != 1) {
-        const char *smallest = class == UNITS_SHARE ? "ppm" : NULL;
-        for (const struct unit *u = classes[class].units; u->name; u++) {
-            smallest = u->factor == 1 && u->divisor == 1 && u->name[0] ? u->name : smallest;
-        }
-        return smallest ? say(problem, "%s must be a whole number of %s", name, smallest)
-                        : say(problem, "%s has too many decimals%s", name, "");
+        const char *smallest = smallest_unit(class);
+        return *smallest ? say(problem, "%s must be a whole number of %s", name, smallest)
+                         : say(problem, "%s has too many decimals%s", name, "");
     }
     if (__builtin_mul_overflow(d.digits, factor, value) || *value / unit->divisor > UNITS_MAX) {
         return say(problem, "%s is too large%s", name, "");
@@ -360,11 +361,13 @@ const char *units_parse_range(const char *text, enum units_class class, uint64_t
     return wrong;
 }
 
-/* "$0.02/GB": dollars have nine decimals and one unit. */
-static struct units_text format_price(uint64_t value, const char *unit)
+/* A number with so many decimals, without the zeros at their end. */
+static struct units_text format_decimal(const char *before, uint64_t whole, int decimals,
+                                        uint64_t fraction, const char *unit)
 {
     struct units_text out;
-    int used = snprintf(out.text, sizeof out.text, "$%" PRIu64 ".%09" PRIu64, value / G, value % G);
+    int used = snprintf(out.text, sizeof out.text, "%s%" PRIu64 ".%0*" PRIu64, before, whole,
+                        decimals, fraction);
     while (out.text[used - 1] == '0') {
         used--;
     }
@@ -375,9 +378,8 @@ static struct units_text format_price(uint64_t value, const char *unit)
 
 struct units_text units_format(uint64_t value, enum units_class class)
 {
-    struct units_text out;
     if (class == UNITS_PRICE || class == UNITS_DOLLARS) {
-        return format_price(value, class == UNITS_PRICE ? "/GB" : "");
+        return format_decimal("$", value / G, 9, value % G, class == UNITS_PRICE ? "/GB" : "");
     }
     if (class == UNITS_DURATION && value == 0) {
         return (struct units_text){"0s"};
@@ -391,27 +393,9 @@ struct units_text units_format(uint64_t value, enum units_class class)
             (u->divisor != 1 || u->name[0] == '\0' || value < u->factor || value % step != 0)) {
             continue;
         }
-        const uint64_t thousandths = value % u->factor / step;
-        if (thousandths == 0) {
-            snprintf(out.text, sizeof out.text, "%" PRIu64 "%s", value / u->factor, u->name);
-            return out;
-        }
-        char decimals[8];
-        snprintf(decimals, sizeof decimals, "%03u", (unsigned)thousandths);
-        size_t n = 3;
-        while (decimals[n - 1] == '0') {
-            decimals[--n] = '\0';
-        }
-        snprintf(out.text, sizeof out.text, "%" PRIu64 ".%s%s", value / u->factor, decimals,
-                 u->name);
-        return out;
+        return format_decimal("", value / u->factor, 3, value % u->factor / step, u->name);
     }
-    const char *smallest = "";
-    for (const struct unit *u = classes[class].units; u->name; u++) {
-        smallest = u->factor == 1 && u->divisor == 1 ? u->name : smallest;
-    }
-    snprintf(out.text, sizeof out.text, "%" PRIu64 "%s", value, smallest);
-    return out;
+    return format_decimal("", value, 1, 0, smallest_unit(class));
 }
 
 enum units_class units_of_knob(uint32_t type)

@@ -3,7 +3,6 @@
 #include "scenarios/src/values/bound.h"
 #include "scenarios/src/write/write_internal.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -284,9 +283,7 @@ static void write_sizes(const struct sim_plan *plan, cJSON *root)
     if (plan->seed <= (uint64_t)JSON_INTEGER_MAX) {
         write_count(root, "seed", plan->seed);
     } else {
-        char digits[24];
-        (void)snprintf(digits, sizeof digits, "%" PRIu64, plan->seed);
-        write_text(root, "seed", digits);
+        write_quantity(root, "seed", UNITS_COUNT, plan->seed);
     }
     if (plan->settle_ns != (sim_plan_settles(plan) ? SETTLE_NS : 0)) {
         write_quantity(root, "settle", UNITS_DURATION, plan->settle_ns);

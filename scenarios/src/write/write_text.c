@@ -50,14 +50,8 @@ static void add_scalar(struct text *t, const cJSON *json)
 
 static void add_key(struct text *t, const char *key)
 {
-    cJSON *string = cJSON_CreateString(key);
-    if (string) {
-        add_scalar(t, string);
-        add(t, ": ");
-    } else {
-        t->failed = true;
-    }
-    cJSON_Delete(string);
+    add_scalar(t, &(cJSON){.type = cJSON_String, .valuestring = (char *)key});
+    add(t, ": ");
 }
 
 static void print_inline(struct text *t, const cJSON *json)
@@ -93,9 +87,6 @@ static void print(struct text *t, const cJSON *json, size_t indent, size_t colum
     const bool object = cJSON_IsObject(json);
     print_inline(t, json);
     if ((indent > 0 && column + t->used - start < LINE_MAX) || !json->child) {
-        return;
-    }
-    if (!object && !cJSON_IsArray(json)) {
         return;
     }
     t->used = start;
