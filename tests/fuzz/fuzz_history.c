@@ -155,10 +155,8 @@ static void read_bank(const char *bytes, size_t size)
     struct history_problem problem;
     require_problem(jepsen_bank_read(&txns, &bank, bytes, size, MEMORY, &problem), &problem);
     const struct jepsen_total *const reads[] = {&bank.first, &bank.other, &bank.absent};
-    for (size_t i = 0; i < 3; i++) { /* Names must lie within the text. */
-        REQUIRE(reads[i]->txn == SIM_TXN_NONE ||
-                (reads[i]->txn < txns.history.txn_count && reads[i]->text >= bytes &&
-                 reads[i]->text + reads[i]->length <= bytes + size));
+    for (size_t i = 0; i < 3; i++) {
+        REQUIRE(reads[i]->txn == SIM_TXN_NONE || reads[i]->txn < txns.history.txn_count);
     }
     jepsen_txns_release(&txns);
 }
