@@ -215,7 +215,7 @@ int command_report(int argc, char **argv)
     } else if (other && output_is_same(out, other)) {
         errors_add("--out would replace %s, which --compare reads", other);
     } else if ((report.seed_given || report.sets.count > 0) && !options_is_scenario(file) &&
-               !options_is_scenario(other)) {
+               !(other && options_is_scenario(other))) {
         errors_add("--seed and --set apply only to a scenario; a recording has its own");
     } else {
         const bool complete = page_html_open(&report.html, out, false) && add_file(&report, file) &&

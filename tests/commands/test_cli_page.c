@@ -41,6 +41,7 @@ Test(cli_page, reports_partitions_sweeps_and_recordings_that_do_not_repeat)
                 "Wrote");
     EXPECT_EXIT(0, "sweep " RAFT " --seeds 7..7 --out $D/sweep.db");
     EXPECT_EXIT(0, "report $D/sweep.db --out $D/a.html", "Wrote");
+    EXPECT_EXIT(2, "report $D/sweep.db --seed 1 --out $D/a.html", "apply only to a scenario");
     EXPECT_EXIT(0, "run " RAFT " --level trace --out $D/run.db");
     shell("sqlite3 $D/run.db \"update run set hash = '0123456789abcdef'\"");
     EXPECT_EXIT(0, "report $D/run.db --compare " RAFT " --out $D/a.html", "could not repeat");

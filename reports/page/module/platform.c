@@ -11,6 +11,7 @@
 #include "scenarios/src/run/progress.h"
 
 /* cJSON's only use of sscanf(), which would add 2 kB to a page. */
+int page_scan_double(const char *text, const char *format, ...);
 int page_scan_double(const char *text, const char *format, ...)
 {
     assert(strcmp(format, "%lg") == 0);
