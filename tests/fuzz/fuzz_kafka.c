@@ -80,7 +80,7 @@ static void fuzz_plan(const char *text)
     const bool good =
         runbook_read(&runbook, &c, first, &(struct runbook_files){"steps", read_second_file});
     REQUIRE(good || *c.problem);
-    const struct runbook_load load = {1000, 1000, 125000000, sizes, 1000000};
+    const struct runbook_load load = {1000, 1000, 125000000, sizes, .usual_bytes = 1000000};
     struct cluster after = cluster_fork(&c);
     for (uint32_t i = 0; good && i < runbook.count; i++) {
         struct cluster before = cluster_fork(&after);
