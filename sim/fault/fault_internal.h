@@ -46,6 +46,16 @@ static inline void sim_set_remove(uint64_t *set, uint32_t node)
     set[node / 64] &= ~(UINT64_C(1) << (node % 64));
 }
 
+/* How many of the `count` nodes from `first` on are in the set. */
+static inline uint32_t sim_set_count(const uint64_t *set, uint32_t first, uint32_t count)
+{
+    uint32_t found = 0;
+    for (uint32_t node = first; node < first + count; node++) {
+        found += sim_set_has(set, node);
+    }
+    return found;
+}
+
 /* ---- Activations ------------------------------------------------------------------------- */
 
 struct sim_activation {

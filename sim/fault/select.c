@@ -156,11 +156,7 @@ uint32_t sim_selection_resolve(const struct sim_world *world, const struct sim_s
             resolve_among(world, s, presence, group->first_node, group->node_count, rng, set);
         }
     }
-    uint32_t size = 0;
-    for (uint32_t id = 0; id < world->node_count; id++) {
-        size += sim_set_has(set, id);
-    }
-    return size;
+    return sim_set_count(set, 0, world->node_count);
 }
 
 /* ---- Conditions -------------------------------------------------------------------------- */

@@ -28,7 +28,8 @@ static void draw_fault(const struct sim_plan *plan, const struct sim_swarm_rule 
     const struct sim_plan_group *group = &plan->groups[rule->group];
     const uint32_t last = group->node_count - 1;
     d->interval_ns = sim_dist_draw(&rule->interval, rng);
-    d->length_ns = sim_dist_draw(&rule->length, rng);
+    /* A length of 0 would be for ever. */
+    d->length_ns = sim_max(sim_dist_draw(&rule->length, rng), sim_max(rule->length_min_ns, 1));
     const uint32_t node = (uint32_t)sim_rng_between(rng, 0, last);
     const uint32_t step = (uint32_t)sim_rng_between(rng, last > 0, last);
     d->node = group->first_node + node;
@@ -36,19 +37,11 @@ static void draw_fault(const struct sim_plan *plan, const struct sim_swarm_rule 
     d->wide = sim_rng_u32(rng) & 1;
     const uint64_t share = sim_rng_between(rng, 1, 1000);
     d->strength_ppm = (uint32_t)(rule->strength_ppm * share / 1000);
-    d->amount = sim_dist_draw(&rule->amount, rng);
+    /* The amount becomes a parameter of distributions. */
+    d->amount = sim_min(sim_dist_draw(&rule->amount, rng), SIM_DIST_VALUE_MAX / 2);
     d->negative = sim_rng_u32(rng) & 1;
     d->division = (int64_t)sim_rng_u32(rng) + 1;
     d->leads = sim_leader_value(plan->nodes[group->first_node].kind) >= 0;
-    if (d->amount > SIM_DIST_VALUE_MAX / 2) {
-        d->amount = SIM_DIST_VALUE_MAX / 2; /* It becomes a parameter of distributions. */
-    }
-    if (d->length_ns < rule->length_min_ns) {
-        d->length_ns = rule->length_min_ns;
-    }
-    if (d->length_ns == 0) {
-        d->length_ns = 1; /* 0 would be for ever. */
-    }
 }
 
 /* ---- From a draw to a fault -------------------------------------------------------------- */
@@ -58,25 +51,16 @@ static struct sim_selection select_one(enum sim_selector_kind kind, uint32_t ind
     return (struct sim_selection){.count = 1, .selectors = {{.kind = kind, .index = index}}};
 }
 
-static struct sim_dist constant(uint64_t value)
+static void partition(struct sim_fault *f, const struct sim_swarm_rule *rule, const struct draw *d)
 {
-    return (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = value};
-}
-
-static void on_node(struct sim_fault *f, enum sim_fault_kind kind, const struct draw *d)
-{
-    f->kind = kind;
-    f->targets = select_one(SIM_SELECT_NODE, d->node);
-}
-
-static void partition(struct sim_fault *f, enum sim_partition_shape shape,
-                      const struct sim_swarm_rule *rule, const struct draw *d)
-{
-    on_node(f, SIM_FAULT_PARTITION, d);
-    f->shape = shape;
-    if (sim_shape_is_random(shape)) {
+    if (sim_shape_is_random(f->shape)) {
         f->targets = select_one(SIM_SELECT_GROUP, rule->group);
         f->amount = d->division;
+    } else if (f->shape != SIM_CUT_ISOLATE) {
+        f->peers = select_one(SIM_SELECT_NODE, d->peer);
+    }
+    if (f->shape == SIM_CUT_ONE_WAY && (d->wide || d->peer == d->node)) {
+        f->peers.count = 0; /* To all other nodes. */
     }
 }
 
@@ -85,7 +69,6 @@ static void link_change(struct sim_fault *f, const struct sim_swarm_rule *rule,
                         const struct draw *d)
 {
     struct sim_link_knobs *knobs = &f->link.knobs;
-    on_node(f, SIM_FAULT_LINK, d);
     f->one_way = true;
     f->peers = select_one(SIM_SELECT_NODE, d->peer);
     if (d->wide || d->peer == d->node) {
@@ -124,11 +107,10 @@ static void link_change(struct sim_fault *f, const struct sim_swarm_rule *rule,
 static void disk_change(struct sim_fault *f, const struct sim_swarm_rule *rule,
                         const struct draw *d)
 {
-    on_node(f, SIM_FAULT_DISK, d);
     switch ((enum sim_swarm_family)rule->family) {
     case SIM_SWARM_DISK_SLOW:
         f->disk.fields = 1u << SIM_DISK_LATENCY;
-        f->disk.knobs.sync_latency = constant(d->amount);
+        f->disk.knobs.sync_latency = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a = d->amount};
         break;
     case SIM_SWARM_DISK_ERROR:
         f->disk.fields = 1u << SIM_DISK_SYNC_ERROR | 1u << SIM_DISK_WRITE_ERROR;
@@ -142,83 +124,59 @@ static void disk_change(struct sim_fault *f, const struct sim_swarm_rule *rule,
     }
 }
 
-static void clock_change(struct sim_fault *f, enum sim_fault_kind kind, uint64_t limit,
-                         const struct draw *d)
-{
-    on_node(f, kind, d);
-    const int64_t size = (int64_t)(d->amount < limit ? d->amount : limit);
-    f->amount = d->negative ? -size : size;
-}
+static const struct {
+    enum sim_fault_kind kind;
+    enum sim_partition_shape shape;
+} families[] = {
+    [SIM_SWARM_CRASH] = {SIM_FAULT_CRASH},
+    [SIM_SWARM_PAUSE] = {SIM_FAULT_PAUSE},
+    [SIM_SWARM_SLOW] = {SIM_FAULT_SLOW},
+    [SIM_SWARM_ISOLATE] = {SIM_FAULT_PARTITION, SIM_CUT_ISOLATE},
+    [SIM_SWARM_HALVES] = {SIM_FAULT_PARTITION, SIM_CUT_HALVES},
+    [SIM_SWARM_ONE_WAY] = {SIM_FAULT_PARTITION, SIM_CUT_ONE_WAY},
+    [SIM_SWARM_BRIDGE] = {SIM_FAULT_PARTITION, SIM_CUT_BRIDGE},
+    [SIM_SWARM_RING] = {SIM_FAULT_PARTITION, SIM_CUT_RING},
+    [SIM_SWARM_PARTIAL] = {SIM_FAULT_PARTITION, SIM_CUT_BETWEEN},
+    [SIM_SWARM_LOSS] = {SIM_FAULT_LINK},
+    [SIM_SWARM_DELAY] = {SIM_FAULT_LINK},
+    [SIM_SWARM_DUPLICATE] = {SIM_FAULT_LINK},
+    [SIM_SWARM_REORDER] = {SIM_FAULT_LINK},
+    [SIM_SWARM_CORRUPT] = {SIM_FAULT_LINK},
+    [SIM_SWARM_DISK_SLOW] = {SIM_FAULT_DISK},
+    [SIM_SWARM_DISK_ERROR] = {SIM_FAULT_DISK},
+    [SIM_SWARM_DISK_LIE] = {SIM_FAULT_DISK},
+    [SIM_SWARM_CLOCK_DRIFT] = {SIM_FAULT_CLOCK_DRIFT},
+    [SIM_SWARM_CLOCK_STEP] = {SIM_FAULT_CLOCK_STEP},
+    [SIM_SWARM_COMMAND] = {SIM_FAULT_COMMAND},
+    [SIM_SWARM_DISCONNECT] = {SIM_FAULT_DISCONNECT},
+};
+static_assert(sizeof families / sizeof *families == SIM_SWARM_FAMILY_COUNT, "a row a family");
 
 static void fault_of(const struct sim_swarm_rule *rule, const struct draw *d, struct sim_fault *f)
 {
-    f->for_ns = d->length_ns;
+    f->kind = families[rule->family].kind;
+    f->shape = families[rule->family].shape;
+    f->for_ns = sim_fault_can_end(f->kind) ? d->length_ns : 0;
     f->administrator = SIM_NOBODY;
-    switch ((enum sim_swarm_family)rule->family) {
-    case SIM_SWARM_CRASH:
-        on_node(f, SIM_FAULT_CRASH, d);
-        break;
-    case SIM_SWARM_PAUSE:
-        on_node(f, SIM_FAULT_PAUSE, d);
-        break;
-    case SIM_SWARM_SLOW:
-        on_node(f, SIM_FAULT_SLOW, d);
+    f->targets = select_one(SIM_SELECT_NODE, d->node);
+    if (f->kind == SIM_FAULT_SLOW) {
         f->speed_ppm = d->strength_ppm ? d->strength_ppm : 1;
-        break;
-    case SIM_SWARM_ISOLATE:
-        partition(f, SIM_CUT_ISOLATE, rule, d);
-        break;
-    case SIM_SWARM_HALVES:
-        partition(f, SIM_CUT_HALVES, rule, d);
-        break;
-    case SIM_SWARM_BRIDGE:
-        partition(f, SIM_CUT_BRIDGE, rule, d);
-        break;
-    case SIM_SWARM_RING:
-        partition(f, SIM_CUT_RING, rule, d);
-        break;
-    case SIM_SWARM_ONE_WAY: /* To one other node, or to all. */
-        partition(f, SIM_CUT_ONE_WAY, rule, d);
-        f->peers = select_one(SIM_SELECT_NODE, d->peer);
-        f->peers.count = d->wide || d->peer == d->node ? 0 : 1;
-        break;
-    case SIM_SWARM_PARTIAL: /* Two nodes cannot reach each other, but all others reach both. */
-        partition(f, SIM_CUT_BETWEEN, rule, d);
-        f->peers = select_one(SIM_SELECT_NODE, d->peer);
-        break;
-    case SIM_SWARM_LOSS:
-    case SIM_SWARM_DELAY:
-    case SIM_SWARM_DUPLICATE:
-    case SIM_SWARM_REORDER:
-    case SIM_SWARM_CORRUPT:
+    } else if (f->kind == SIM_FAULT_PARTITION) {
+        partition(f, rule, d);
+    } else if (f->kind == SIM_FAULT_LINK) {
         link_change(f, rule, d);
-        break;
-    case SIM_SWARM_DISK_SLOW:
-    case SIM_SWARM_DISK_ERROR:
-    case SIM_SWARM_DISK_LIE:
+    } else if (f->kind == SIM_FAULT_DISK) {
         disk_change(f, rule, d);
-        break;
-    case SIM_SWARM_CLOCK_DRIFT:
-        clock_change(f, SIM_FAULT_CLOCK_DRIFT, SIM_CLOCK_DRIFT_MAX_PPB, d);
-        break;
-    case SIM_SWARM_CLOCK_STEP:
-        clock_change(f, SIM_FAULT_CLOCK_STEP, SIM_TIME_MAX, d);
-        break;
-    case SIM_SWARM_COMMAND: /* Such as a transfer: the leader is known only during the run. */
-        f->kind = SIM_FAULT_COMMAND;
-        f->targets = d->leads ? select_one(SIM_SELECT_LEADER, SIM_IN_GROUP(rule->group))
-                              : select_one(SIM_SELECT_NODE, d->node);
+    } else if (f->kind == SIM_FAULT_CLOCK_DRIFT || f->kind == SIM_FAULT_CLOCK_STEP) {
+        const uint64_t limit =
+            f->kind == SIM_FAULT_CLOCK_STEP ? SIM_TIME_MAX : SIM_CLOCK_DRIFT_MAX_PPB;
+        f->amount = (int64_t)sim_min(d->amount, limit) * (d->negative ? -1 : 1);
+    } else if (f->kind == SIM_FAULT_COMMAND) {
+        /* Such as a transfer: the leader is known only during the run. */
+        f->targets =
+            d->leads ? select_one(SIM_SELECT_LEADER, SIM_IN_GROUP(rule->group)) : f->targets;
         f->peers = select_one(SIM_SELECT_NODE, d->peer);
         f->index = rule->index;
-        break;
-    case SIM_SWARM_DISCONNECT:
-        on_node(f, SIM_FAULT_DISCONNECT, d);
-        break;
-    case SIM_SWARM_FAMILY_COUNT:
-        break;
-    }
-    if (!sim_fault_can_end(f->kind)) {
-        f->for_ns = 0;
     }
 }
 
@@ -265,11 +223,7 @@ static uint32_t stopped_at(const struct sim_world *world, const struct sim_fault
             sim_set_add(stopped.words, g->targets.selectors[0].index);
         }
     }
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < group->node_count; i++) {
-        count += sim_set_has(stopped.words, group->first_node + i);
-    }
-    return count;
+    return sim_set_count(stopped.words, group->first_node, group->node_count);
 }
 
 /* With this fault, would the family at some time leave less than a majority of the group? It is
