@@ -1,4 +1,5 @@
 /* What each kind of fault does to its targets, and how that is undone. */
+#include "sim/base/text.h"
 #include "sim/fault/fault_internal.h"
 #include "sim/net/stream.h"
 
@@ -75,7 +76,7 @@ static void update_presence(struct sim_world *world, uint32_t node)
 static void pause(struct sim_world *world, struct sim_activation *a, uint32_t node)
 {
     const struct sim_env *env = &world->nodes[node];
-    sim_host_pause(world, node, 0);
+    sim_host_pause(world, node);
     if (env->paused) {
         a->notes[node] = env->pause_generation;
     }
@@ -88,13 +89,6 @@ static void resume(struct sim_world *world, const struct sim_activation *a, uint
         !held_by_another(world, node, env->pause_generation, true)) {
         sim_host_resume(world, node);
     }
-}
-
-/* A running node is stopped cleanly first, as an operator would. */
-static void restart(struct sim_world *world, uint32_t node)
-{
-    sim_host_leave(world, node);
-    sim_host_boot(world, node);
 }
 
 /* ---- Knobs, computed afresh -------------------------------------------------------------- */
@@ -269,21 +263,12 @@ static void unadminister(struct sim_world *world, const struct sim_fault *f, uin
     }
 }
 
-static uint32_t command_count(const struct sim_node_kind *kind)
-{
-    uint32_t count = 0;
-    while (kind->commands && kind->commands[count]) {
-        count++;
-    }
-    return count;
-}
-
 /* The command's argument are the nodes in `peers` that belong to the same group. */
 static void command(struct sim_world *world, uint32_t fault, uint32_t node, uint32_t wanted,
                     const uint64_t *peers)
 {
     struct sim_env *env = &world->nodes[node];
-    if (!env->up || wanted >= command_count(env->kind)) {
+    if (!env->up || wanted >= sim_name_count(env->kind->commands)) {
         return;
     }
     struct sim_command *c = sim_world_alloc(world, sizeof *c);
@@ -306,10 +291,7 @@ void sim_effect_command(struct sim_world *world, uint32_t fault, uint32_t node, 
 {
     const struct sim_node_kind *kind = world->nodes[node].kind;
     struct sim_set peers = {{0}};
-    uint32_t wanted = 0;
-    while (wanted < command_count(kind) && strcmp(kind->commands[wanted], name) != 0) {
-        wanted++;
-    }
+    const uint32_t wanted = (uint32_t)sim_name_index(kind->commands, name);
     sim_set_add(peers.words, peer);
     command(world, fault, node, wanted, peers.words);
 }
@@ -413,8 +395,9 @@ static void begin_on(struct sim_world *world, struct sim_activation *a, uint32_t
     case SIM_FAULT_KILL:
         take_down(world, a, node);
         break;
-    case SIM_FAULT_RESTART:
-        restart(world, node);
+    case SIM_FAULT_RESTART: /* A running node is stopped cleanly first, as an operator would. */
+        sim_host_leave(world, node);
+        sim_host_boot(world, node);
         break;
     case SIM_FAULT_PAUSE:
         pause(world, a, node);

@@ -134,24 +134,15 @@ static void stream_of_begin(const struct sim_world *world, const struct sim_acti
     sim_rng_derive_hashed(rng, world->seed, sim_mix64(sim_mix64(name) + a->number));
 }
 
-/* Servers of a node's group that are in a set. */
-static uint32_t count_of_group(const struct sim_world *world, uint32_t node, const uint64_t *set)
-{
-    const struct sim_plan_group *group = &world->plan->groups[world->nodes[node].plan->group];
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < group->node_count; i++) {
-        count += sim_set_has(set, group->first_node + i);
-    }
-    return count;
-}
-
 /* A command with an argument is only sent to nodes whose group has a node among the arguments:
  * without an argument it would mean something else. */
 static uint32_t drop_without_argument(const struct sim_world *world, struct sim_activation *a)
 {
     uint32_t count = 0;
     for (uint32_t id = 0; id < world->server_count; id++) {
-        if (sim_set_has(a->targets, id) && count_of_group(world, id, a->peers) == 0) {
+        const struct sim_plan_group *g = &world->plan->groups[world->nodes[id].plan->group];
+        if (sim_set_has(a->targets, id) &&
+            sim_set_count(a->peers, g->first_node, g->node_count) == 0) {
             sim_set_remove(a->targets, id);
         }
         count += sim_set_has(a->targets, id);
@@ -193,9 +184,6 @@ static bool resolve(struct sim_world *world, struct sim_activation *a, struct si
     }
     if (f->kind == SIM_FAULT_PARTITION && !a->everybody) {
         sim_partition_separate(world, a, &count);
-    }
-    if (f->kind == SIM_FAULT_HEAL) {
-        return true;
     }
     const bool between = f->kind == SIM_FAULT_LINK || f->kind == SIM_FAULT_FIREWALL ||
                          f->kind == SIM_FAULT_PARTITION || f->kind == SIM_FAULT_HOLD;
@@ -316,15 +304,12 @@ void sim_fault_begin(struct sim_world *world, uint32_t fault)
     }
     struct sim_rng rng;
     stream_of_begin(world, a, &rng);
-    if (!resolve(world, a, &rng)) {
-        /* No target, such as "the leader" when there is none: only record it. */
+    if (f->kind == SIM_FAULT_HEAL || !resolve(world, a, &rng)) {
+        /* No target, such as "the leader" when there is none. A heal needs none. */
         sim_world_record(world, SIM_REC_FAULT, SIM_NOBODY, SIM_NOBODY, f->kind, 0, fault, 1);
-        activation_free(world, a);
-        return;
-    }
-    if (f->kind == SIM_FAULT_HEAL) {
-        sim_world_record(world, SIM_REC_FAULT, SIM_NOBODY, SIM_NOBODY, f->kind, 0, fault, 1);
-        heal(world);
+        if (f->kind == SIM_FAULT_HEAL) {
+            heal(world);
+        }
         activation_free(world, a);
         return;
     }

@@ -19,7 +19,6 @@ static_assert(SIM_SELECTORS_MAX < 31 && SIM_NODES_MAX < ALONE, "a note has a bit
 uint32_t sim_partition_isolate(const struct sim_world *world, const struct sim_selection *selection,
                                struct sim_activation *a, struct sim_rng *rng)
 {
-    uint32_t count = 0;
     memset(a->notes, 0, world->node_count * sizeof *a->notes);
     for (uint32_t i = 0; i < selection->count; i++) {
         const struct sim_selection one = {.count = 1, .selectors = {selection->selectors[i]}};
@@ -38,10 +37,7 @@ uint32_t sim_partition_isolate(const struct sim_world *world, const struct sim_s
             }
         }
     }
-    for (uint32_t id = 0; id < world->node_count; id++) {
-        count += sim_set_has(a->targets, id);
-    }
-    return count;
+    return sim_set_count(a->targets, 0, world->node_count);
 }
 
 void sim_partition_separate(const struct sim_world *world, struct sim_activation *a,
@@ -71,10 +67,7 @@ void sim_partition_draw(struct sim_world *world, struct sim_activation *a, struc
     uint32_t count = 0;
     for (uint32_t group = 0; group < world->plan->group_count; group++) {
         const struct sim_plan_group *g = &world->plan->groups[group];
-        bool wanted = false;
-        for (uint32_t i = 0; i < g->node_count; i++) {
-            wanted |= sim_set_has(a->targets, g->first_node + i);
-        }
+        const bool wanted = sim_set_count(a->targets, g->first_node, g->node_count) > 0;
         for (uint32_t i = 0; wanted && i < g->node_count; i++) {
             if (!world->nodes[g->first_node + i].absent) {
                 nodes[count++] = g->first_node + i;
@@ -325,27 +318,15 @@ static void quorum_add(struct quorum *q, uint32_t set, uint32_t node)
     q->votes[at] |= UINT32_C(1) << set;
 }
 
-static bool quorum_is_enough(const struct quorum *q)
-{
-    for (uint32_t set = 0; set < q->sets; set++) {
-        uint32_t votes = 0;
-        for (uint32_t i = 0; i < q->count; i++) {
-            votes += q->votes[i] >> set & 1;
-        }
-        if (votes < q->wanted[set]) {
-            return false;
-        }
-    }
-    return true;
-}
+#define ALL_NODES UINT32_MAX
 
-/* Do these nodes (a bit mask) contain a majority of every set? */
-static bool some_are_enough(const struct quorum *q, uint32_t some)
+/* Do these nodes (a bit mask, or ALL_NODES) contain a majority of every set? */
+static bool quorum_is_enough(const struct quorum *q, uint32_t some)
 {
     for (uint32_t set = 0; set < q->sets; set++) {
         uint32_t votes = 0;
         for (uint32_t i = 0; i < q->count; i++) {
-            votes += (some >> i & 1) & (q->votes[i] >> set & 1);
+            votes += (some == ALL_NODES || (some >> i & 1)) && (q->votes[i] >> set & 1);
         }
         if (votes < q->wanted[set]) {
             return false;
@@ -369,7 +350,7 @@ static bool clique_exact(const struct sim_world *world, const struct quorum *q)
         for (uint32_t i = 0; i < q->count; i++) {
             common &= set >> i & 1 ? friends[i] : UINT32_MAX;
         }
-        if (common == set && some_are_enough(q, set)) {
+        if (common == set && quorum_is_enough(q, set)) {
             return true;
         }
     }
@@ -388,7 +369,7 @@ static bool clique_by_peeling(const struct sim_world *world, struct quorum *q)
             degrees[i] += i != k && connected(world, q->nodes[i], q->nodes[k]);
         }
     }
-    while (quorum_is_enough(q)) {
+    while (quorum_is_enough(q, ALL_NODES)) {
         uint32_t least = 0;
         for (uint32_t i = 1; i < q->count; i++) {
             least = degrees[i] < degrees[least] ? i : least;
@@ -408,48 +389,38 @@ static bool clique_by_peeling(const struct sim_world *world, struct quorum *q)
     return false;
 }
 
-/* Does a leader that no client can reach have a quorum? Its followers have no reason to elect
- * another one, even if clients can reach all of them. */
-static bool is_led_out_of_reach(const struct sim_world *world, uint32_t group,
-                                const struct sim_voter_sets *sets)
+/* Collect the working voters that reach `leader`. With SIM_NOBODY they must reach a client instead,
+ * since each may become the leader. Returns whether they are enough. */
+static bool gather(const struct sim_world *world, uint32_t group, uint32_t leader, struct quorum *q)
 {
-    const uint32_t leader = sim_leader_of(world, group);
-    struct quorum q = {.count = 0, .sets = sets->count};
-    if (leader == SIM_NOBODY || !works(world, leader) || has_client(world, group, leader)) {
-        return false;
-    }
-    for (uint32_t set = 0; set < sets->count; set++) {
-        q.wanted[set] = sets->counts[set] / 2 + 1;
-        for (uint32_t i = 0; i < sets->counts[set]; i++) {
-            const uint32_t node = sets->nodes[set][i];
-            if (works(world, node) && (node == leader || connected(world, leader, node))) {
-                quorum_add(&q, set, node);
+    struct sim_voter_sets sets;
+    sim_group_voters(world, group, &sets);
+    *q = (struct quorum){.sets = sets.count};
+    for (uint32_t set = 0; set < sets.count; set++) {
+        q->wanted[set] = sets.counts[set] / 2 + 1;
+        for (uint32_t i = 0; i < sets.counts[set]; i++) {
+            const uint32_t node = sets.nodes[set][i];
+            const bool reaches = leader == SIM_NOBODY
+                                     ? has_client(world, group, node)
+                                     : node == leader || connected(world, leader, node);
+            if (reaches && works(world, node)) {
+                quorum_add(q, set, node);
             }
         }
     }
-    return quorum_is_enough(&q);
+    return quorum_is_enough(q, ALL_NODES);
 }
 
 bool sim_faults_quorum_possible(const struct sim_world *world, uint32_t group)
 {
-    struct sim_voter_sets sets;
-    struct quorum q = {.count = 0};
-    sim_group_voters(world, group, &sets);
-    if (is_led_out_of_reach(world, group, &sets)) {
-        return false;
-    }
-    q.sets = sets.count;
-    for (uint32_t set = 0; set < sets.count; set++) {
-        q.wanted[set] = sets.counts[set] / 2 + 1;
-        for (uint32_t i = 0; i < sets.counts[set]; i++) {
-            const uint32_t node = sets.nodes[set][i];
-            /* Each must be reachable by a client, since each may become the leader. */
-            if (sim_is_in_service(world, group, node)) {
-                quorum_add(&q, set, node);
-            }
-        }
-    }
-    if (!quorum_is_enough(&q)) {
+    struct quorum q;
+    const uint32_t leader = sim_leader_of(world, group);
+    /* If a leader that no client can reach has a quorum, its followers have no reason to elect
+     * another one, even if clients can reach all of them. */
+    const bool led_out_of_reach = leader != SIM_NOBODY && works(world, leader) &&
+                                  !has_client(world, group, leader) &&
+                                  gather(world, group, leader, &q);
+    if (led_out_of_reach || !gather(world, group, SIM_NOBODY, &q)) {
         return false;
     }
     return q.count <= 16 ? clique_exact(world, &q) : clique_by_peeling(world, &q);

@@ -100,16 +100,6 @@ static void add_one(struct sim_world *world, uint32_t fault, uint32_t leader,
     }
 }
 
-static void remove_one(struct sim_world *world, uint32_t fault, uint32_t leader,
-                       const struct sim_view *view)
-{
-    uint32_t last = view->voters[0];
-    for (uint32_t i = 1; i < view->voter_count; i++) {
-        last = view->voters[i] > last ? view->voters[i] : last;
-    }
-    sim_effect_command(world, fault, leader, "remove_server", last);
-}
-
 /* False if there is no node to stop. */
 static bool stop_one(struct sim_world *world, const struct sim_plan_group *group,
                      const struct sim_view *view)
@@ -141,10 +131,13 @@ static bool step_voters(struct sim_world *world, uint32_t fault, uint32_t wanted
         return true;
     }
     if (view.voter_count > wanted) {
-        remove_one(world, fault, leader, &view);
-        return true;
+        uint32_t last = 0;
+        for (uint32_t i = 0; i < view.voter_count; i++) {
+            last = view.voters[i] > last ? view.voters[i] : last;
+        }
+        sim_effect_command(world, fault, leader, "remove_server", last);
     }
-    return false;
+    return view.voter_count > wanted;
 }
 
 /* Has another order for the same group begun since? */

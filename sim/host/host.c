@@ -14,27 +14,6 @@ static struct sim_waiting *waiting_at(struct sim_env *env, size_t i)
     return &env->run_queue[(env->run_first + i) & (env->run_capacity - 1)];
 }
 
-static bool run_queue_push(struct sim_world *world, struct sim_env *env, struct sim_waiting item)
-{
-    if (env->run_count == env->run_capacity) {
-        const size_t capacity = env->run_capacity ? 2 * env->run_capacity : 8;
-        struct sim_waiting *bigger = sim_world_alloc(world, capacity * sizeof *bigger);
-        if (!bigger) {
-            return false;
-        }
-        for (size_t i = 0; i < env->run_count; i++) {
-            bigger[i] = *waiting_at(env, i);
-        }
-        sim_arena_release(world->arena, env->run_queue, env->run_capacity * sizeof *bigger);
-        env->run_queue = bigger;
-        env->run_capacity = capacity;
-        env->run_first = 0;
-    }
-    *waiting_at(env, env->run_count) = item;
-    env->run_count++;
-    return true;
-}
-
 /* How long work takes on a cpu of this speed. */
 static uint64_t at_speed(uint64_t nominal_ns, uint32_t speed_ppm)
 {
@@ -214,11 +193,23 @@ void sim_host_cpu_free(struct sim_world *world, const struct sim_pending *event)
 static SIM_RARE void wait_for_cpu(struct sim_world *world, struct sim_env *env, uint32_t kind,
                                   uint64_t data, uint32_t size_bytes)
 {
-    const struct sim_waiting item = {
-        .kind = kind, .size_bytes = size_bytes, .data = data, .since_ns = world->now_ns};
-    if (run_queue_push(world, env, item)) {
-        cpu_start(world, env);
+    if (env->run_count == env->run_capacity) {
+        const size_t capacity = env->run_capacity ? 2 * env->run_capacity : 8;
+        struct sim_waiting *bigger = sim_world_alloc(world, capacity * sizeof *bigger);
+        if (!bigger) {
+            return;
+        }
+        for (size_t i = 0; i < env->run_count; i++) {
+            bigger[i] = *waiting_at(env, i);
+        }
+        sim_arena_release(world->arena, env->run_queue, env->run_capacity * sizeof *bigger);
+        env->run_queue = bigger;
+        env->run_capacity = capacity;
+        env->run_first = 0;
     }
+    *waiting_at(env, env->run_count++) = (struct sim_waiting){
+        .kind = kind, .size_bytes = size_bytes, .data = data, .since_ns = world->now_ns};
+    cpu_start(world, env);
 }
 
 void sim_host_receive(struct sim_world *world, struct sim_env *env, uint32_t kind, uint64_t data,
@@ -251,8 +242,11 @@ void sim_host_set_speed(struct sim_world *world, struct sim_env *env, uint32_t s
 
 /* ---- Life and death ---------------------------------------------------------------------- */
 
-static void forget_volatile(struct sim_world *world, struct sim_env *env)
+/* The node stops, and forgets all that is not on its disk. */
+static void go_down(struct sim_world *world, struct sim_env *env)
 {
+    env->up = false;
+    env->down_ns = world->now_ns;
     for (; env->run_count > 0; env->run_count--, env->run_first++) {
         const struct sim_waiting *item = waiting_at(env, 0);
         if (item->kind == SIM_PEND_ARRIVE) {
@@ -332,9 +326,7 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
     if (!env->up) {
         return;
     }
-    env->up = false;
-    env->down_ns = world->now_ns;
-    forget_volatile(world, env);
+    go_down(world, env);
     const uint32_t lost =
         sim_disk_crash(env->disk) + sim_host_tell_outside(env, SIM_DISK_POWER_CUT);
     env->data_lost_ns = lost > 0 ? world->now_ns : env->data_lost_ns;
@@ -352,9 +344,7 @@ static void close_files(struct sim_world *world, struct sim_env *env)
 /* The process ends, but its machine keeps running, and keeps all disk writes, synced or not. */
 static void end_process(struct sim_world *world, struct sim_env *env, enum sim_record_kind kind)
 {
-    env->up = false;
-    env->down_ns = world->now_ns;
-    forget_volatile(world, env);
+    go_down(world, env);
     sim_disk_forget_syncs(env->disk);
     sim_world_record(world, kind, env->id, SIM_NOBODY, 0, 0, env->incarnation, 0);
     sim_checks_crashed(env->checks, env->id);
@@ -401,8 +391,7 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
         uint32_t records;
         (void)sim_disk_finish_sync(env->disk, &token, &records);
     }
-    env->down_ns = world->now_ns;
-    forget_volatile(world, env);
+    go_down(world, env);
     (void)sim_disk_crash(env->disk); /* A lying disk still loses writes. */
     (void)sim_host_tell_outside(env, SIM_DISK_SHUT_DOWN);
     env->refuses = true;
@@ -411,7 +400,7 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
     sim_net_close_all(world, node);
 }
 
-void sim_host_pause(struct sim_world *world, uint32_t node, uint64_t for_ns)
+void sim_host_pause(struct sim_world *world, uint32_t node)
 {
     struct sim_env *env = &world->nodes[node];
     if (!env->up || env->paused) {
@@ -422,10 +411,6 @@ void sim_host_pause(struct sim_world *world, uint32_t node, uint64_t for_ns)
     /* While paused, this holds the remaining time of the current work. */
     env->cpu_busy_until_ns -= sim_min(env->cpu_busy_until_ns, world->now_ns);
     sim_world_record(world, SIM_REC_PAUSE, node, SIM_NOBODY, 0, 0, 0, 0);
-    if (for_ns) {
-        sim_world_push(world, sim_add_sat(world->now_ns, for_ns), SIM_PEND_RESUME, node,
-                       env->pause_generation, 0);
-    }
 }
 
 void sim_host_resume(struct sim_world *world, uint32_t node)

@@ -26,7 +26,7 @@ enum sim_pending_kind {
     SIM_PEND_CPU,      /* data: incarnation; the cpu is free for the next in its run queue */
     SIM_PEND_TIMER,    /* data: timer; data2: incarnation */
     SIM_PEND_SYNCED,   /* data: incarnation */
-    SIM_PEND_RESUME,   /* data: generation of the pause */
+    SIM_PEND_RESUME,   /* Only in a node's run queue. */
     SIM_PEND_CLOCK,    /* data: incarnation; the wall clock synchronises */
     SIM_PEND_FAULT,    /* target: index of a fault; data: enum sim_fault_event; data2: its run */
     SIM_PEND_CLIENT,   /* data: enum sim_client_event; data2: generation */
@@ -374,7 +374,7 @@ void sim_host_leave(struct sim_world *world, uint32_t node); /* A clean stop: sy
 /* Is the node absent, or permanently stopped by its disk? A full disk is no excuse for a node that
  * discards old records: it kept more than it needs, so it does not count as gone. */
 bool sim_host_is_gone(const struct sim_env *env);
-void sim_host_pause(struct sim_world *world, uint32_t node, uint64_t for_ns);
+void sim_host_pause(struct sim_world *world, uint32_t node);
 void sim_host_resume(struct sim_world *world, uint32_t node);
 /* An event has come for a node: handle it now, or queue it until its cpu is free. */
 void sim_host_receive(struct sim_world *world, struct sim_env *env, uint32_t kind, uint64_t data,
