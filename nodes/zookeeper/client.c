@@ -1,6 +1,8 @@
 /* Timeouts and pauses are those of ZooKeeper's Java client (ClientCnxn). */
 #include "nodes/zookeeper/client.h"
 
+#include "sim/base/sort.h"
+
 #define RECONNECT_PAUSE_NS_MAX SIM_S
 #define PING_INTERVAL_NS_MAX (10 * SIM_S)
 
@@ -13,8 +15,7 @@ static uint64_t read_timeout_ns(const struct zk_client *c)
  * random point of that interval, so that seeds cover all phases between a ping and a fault. */
 static void schedule_ping(struct zk_client *c, struct sim_env *env, bool idle)
 {
-    const uint64_t third_ns = c->timeout_ns / 3;
-    const uint64_t interval_ns = third_ns < PING_INTERVAL_NS_MAX ? third_ns : PING_INTERVAL_NS_MAX;
+    const uint64_t interval_ns = sim_min(c->timeout_ns / 3, PING_INTERVAL_NS_MAX);
     c->ping_due_ns =
         sim_monotonic_ns(env) + (idle ? interval_ns : sim_random_between(env, 1, interval_ns));
 }
@@ -22,8 +23,7 @@ static void schedule_ping(struct zk_client *c, struct sim_env *env, bool idle)
 static void set_timer(struct zk_client *c, struct sim_env *env)
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
-    const uint64_t silent_ns = c->connection.heard_ns + read_timeout_ns(c);
-    const uint64_t due_ns = c->ping_due_ns < silent_ns ? c->ping_due_ns : silent_ns;
+    const uint64_t due_ns = sim_min(c->ping_due_ns, c->connection.heard_ns + read_timeout_ns(c));
     sim_timer_set(env, c->timer, due_ns > now_ns ? due_ns - now_ns : 0);
 }
 

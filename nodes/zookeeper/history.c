@@ -1,6 +1,7 @@
 /* The history of transactions, and the state that results from its committed prefix. */
 #include "nodes/zookeeper/lost.h"
 #include "nodes/zookeeper/server.h"
+#include "sim/base/sort.h"
 
 uint32_t zk_history_count_until(const struct zk_history *h, uint64_t zxid)
 {
@@ -19,19 +20,14 @@ void zk_history_append(struct zk_history *h, struct sim_env *env, uint64_t zxid,
     }
 }
 
-static uint32_t least(uint32_t a, uint32_t b)
-{
-    return a < b ? a : b;
-}
-
 void zk_history_truncate(struct zk_history *h, struct sim_env *env, uint64_t last_zxid)
 {
     for (const uint32_t kept = zk_history_count_until(h, last_zxid); h->count > kept;) {
         zk_free(env, h->entries[--h->count].txn);
     }
-    h->written = least(h->written, h->count);
-    h->durable = least(h->durable, h->count);
-    h->applied = least(h->applied, h->count);
+    h->written = (uint32_t)sim_min(h->written, h->count);
+    h->durable = (uint32_t)sim_min(h->durable, h->count);
+    h->applied = (uint32_t)sim_min(h->applied, h->count);
 }
 
 void zk_history_put(const struct zk_history *h, uint32_t from, uint32_t end, struct zk_out *out)
@@ -54,7 +50,7 @@ void zk_history_take(struct zk_history *h, struct sim_env *env, struct node_in *
 static void trim(struct zk_history *h, struct sim_env *env)
 {
     const uint32_t kept = (uint32_t)sim_setting(env, ZK_SET_COMMIT_LOG);
-    const uint32_t done = least(h->applied, h->durable);
+    const uint32_t done = (uint32_t)sim_min(h->applied, h->durable);
     if (done <= 2 * kept) {
         return;
     }

@@ -95,13 +95,6 @@ void sim_clients_event(struct sim_world *world, const struct sim_pending *event)
     }
 }
 
-void sim_clients_settle(struct sim_world *world)
-{
-    if (world->clients) {
-        sim_client_loops_resume(world);
-    }
-}
-
 /* The first idle session of a group, else the first. */
 static uint32_t session_for(struct sim_world *world, uint32_t group)
 {
@@ -154,7 +147,12 @@ void sim_clients_demand(struct sim_world *world)
             const struct sim_view view = view_of(world, server);
             world->writes[group].queue_begin = view.commit_index;
             world->writes[group].queue_end = view.last_index;
-            sim_client_demand(world, session_for(world, group), server);
+            const uint32_t node = session_for(world, group);
+            const struct sim_client *client = sim_client_of(world, node);
+            const uint32_t write = sim_workload_plain_write(sim_client_workload(world, client),
+                                                            sim_client_kind(world, client));
+            sim_client_do(world, node, server, write);
+            world->writes[group].demanded = world->history_count;
         }
     }
 }

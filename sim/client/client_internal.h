@@ -129,12 +129,8 @@ static inline void sim_client_later(struct sim_world *world, uint32_t node, uint
 bool sim_client_may_begin(const struct sim_world *world, uint32_t workload);
 /* Schedule the first operations of a workload's sessions. */
 void sim_client_loop_start(struct sim_world *world, uint32_t workload);
-/* Progress is demanded: the loops that had stopped go on. */
-void sim_client_loops_resume(struct sim_world *world);
 /* Have a session begin an operation at `server`; this ends what it was doing or waiting for. */
 void sim_client_do(struct sim_world *world, uint32_t node, uint32_t server, uint32_t function);
-/* The same with a write, to test for progress. */
-void sim_client_demand(struct sim_world *world, uint32_t node, uint32_t server);
 /* A session's next operation is due. */
 void sim_client_due(struct sim_world *world, uint32_t node);
 /* A session's operation has ended: schedule or begin its next one. */

@@ -269,7 +269,8 @@ void sim_client_loop_start(struct sim_world *world, uint32_t index)
     }
 }
 
-void sim_client_loops_resume(struct sim_world *world)
+/* Progress is demanded: the loops that had stopped go on. */
+void sim_clients_settle(struct sim_world *world)
 {
     for (uint32_t node = world->server_count; node < world->node_count; node++) {
         struct sim_client *client = sim_client_of(world, node);
@@ -278,7 +279,7 @@ void sim_client_loops_resume(struct sim_world *world)
             sim_client_later(world, node, 0, SIM_CLIENT_BEGIN);
         }
     }
-    for (uint32_t i = 0; i < world->plan->workload_count; i++) {
+    for (uint32_t i = 0; world->workloads && i < world->plan->workload_count; i++) {
         if (world->plan->workloads[i].open_loop && !world->workloads[i].running) {
             sim_world_push(world, world->now_ns, SIM_PEND_WORKLOAD, i, 0, 0);
         }
@@ -322,13 +323,4 @@ void sim_client_do(struct sim_world *world, uint32_t node, uint32_t server, uint
     client->server = server - world->plan->groups[workload->target_group].first_node;
     client->turn = client->server;
     begin(world, node, world->now_ns, &operation);
-}
-
-void sim_client_demand(struct sim_world *world, uint32_t node, uint32_t server)
-{
-    const struct sim_client *client = sim_client_of(world, node);
-    const struct sim_workload *workload = sim_client_workload(world, client);
-    sim_client_do(world, node, server,
-                  sim_workload_plain_write(workload, sim_client_kind(world, client)));
-    world->writes[workload->target_group].demanded = world->history_count;
 }

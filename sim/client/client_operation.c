@@ -277,13 +277,9 @@ void sim_clients_response(struct sim_world *world, uint32_t node, const struct s
         finish(world, node, SIM_OUTCOME_FAIL, m->from, &response);
         break;
     case SIM_ANSWER_NOT_LEADER:
-        if (current) {
-            try_again(world, node, hint);
-        }
-        break;
     case SIM_ANSWER_REFUSED:
         if (current) {
-            try_again(world, node, SIM_NOBODY);
+            try_again(world, node, response.answer == SIM_ANSWER_NOT_LEADER ? hint : SIM_NOBODY);
         }
         break;
     default:

@@ -32,11 +32,6 @@ struct sim_wait {
     struct tally tallies[ANY];
 };
 
-static void raise_to(uint64_t *maximum, uint64_t value)
-{
-    *maximum = value > *maximum ? value : *maximum;
-}
-
 /* Order: groups, workloads, then the zones of each group. */
 static struct sim_wait *wait_of(const struct sim_world *world, uint32_t group,
                                 struct sim_place clients)
@@ -201,14 +196,8 @@ void sim_client_service_unstarted(struct sim_world *world, struct sim_asker aske
 uint64_t sim_client_service_overdue_ns(const struct sim_world *world, struct sim_asker asker,
                                        uint64_t timeout_ns)
 {
-    const struct sim_wait *wait =
-        wait_of(world, asker.group, (struct sim_place){SIM_OF_GROUP, asker.group});
+    const struct sim_wait *wait = &world->waits[asker.group];
     return sim_add_sat(timeout_ns, sim_waits_usual_ns(&wait->waits[asker.reads]));
-}
-
-static int compare_numbers(uint64_t a, uint64_t b)
-{
-    return (a > b) - (a < b);
 }
 
 /* Identifies the clients of an outage, and what they waited for. */
@@ -222,15 +211,15 @@ static int by_owner(const void *left, const void *right)
 {
     const struct sim_outage *a = left;
     const struct sim_outage *b = right;
-    const int order = compare_numbers(owner_of(a), owner_of(b));
-    return order ? order : compare_numbers(a->from_ns, b->from_ns);
+    const int order = sim_compare(owner_of(a), owner_of(b));
+    return order ? order : sim_compare(a->from_ns, b->from_ns);
 }
 
 static int by_end(const void *left, const void *right)
 {
     const struct sim_outage *a = left;
     const struct sim_outage *b = right;
-    const int order = compare_numbers(a->until_ns, b->until_ns);
+    const int order = sim_compare(a->until_ns, b->until_ns);
     return order ? order : by_owner(a, b);
 }
 
@@ -244,7 +233,7 @@ static void join_outages(struct sim_world *world)
     for (size_t i = 0; i < world->outage_count; i++) {
         if (kept > 0 && owner_of(&outages[kept - 1]) == owner_of(&outages[i]) &&
             outages[i].from_ns < outages[kept - 1].until_ns) {
-            raise_to(&outages[kept - 1].until_ns, outages[i].until_ns);
+            outages[kept - 1].until_ns = sim_max(outages[kept - 1].until_ns, outages[i].until_ns);
         } else {
             outages[kept++] = outages[i];
         }
@@ -269,7 +258,7 @@ void sim_client_service_finish(struct sim_world *world)
         struct tally *tally = &wait_of(world, o->group, o->clients)->tallies[o->reads];
         tally->outages++;
         tally->outage_ns += o->until_ns - o->from_ns;
-        raise_to(&tally->outage_max_ns, o->until_ns - o->from_ns);
+        tally->outage_max_ns = sim_max(tally->outage_max_ns, o->until_ns - o->from_ns);
     }
 }
 
@@ -283,10 +272,9 @@ const struct sim_outage *sim_world_outages(const struct sim_world *world, size_t
 
 uint64_t sim_client_service_gap_ns(const struct sim_world *world, uint32_t group)
 {
-    const struct sim_wait *wait = wait_of(world, group, (struct sim_place){SIM_OF_GROUP, group});
+    const struct sim_wait *wait = &world->waits[group];
     const struct tally *tally = &wait->tallies[WRITES];
-    uint64_t gap_ns = wait->waits[WRITES].longest_ns;
-    raise_to(&gap_ns, tally->outage_max_ns);
+    const uint64_t gap_ns = sim_max(wait->waits[WRITES].longest_ns, tally->outage_max_ns);
     return (gap_ns > 0 || tally->answered > 0) && tally->sent <= tally->acked ? gap_ns
                                                                               : SIM_UNMEASURED;
 }
@@ -335,7 +323,8 @@ struct sim_unserved sim_world_unserved(const struct sim_world *world)
             unserved.unstarted += wait->tallies[kind].unstarted;
             unserved.outside_outages += missed(world, wait, kind);
         }
-        raise_to(&unserved.first_answer_ns, wait->waits[ANY].first_answer_ns);
+        unserved.first_answer_ns =
+            sim_max(unserved.first_answer_ns, wait->waits[ANY].first_answer_ns);
     }
     return unserved;
 }
@@ -389,7 +378,7 @@ static uint64_t availability_ppm(const struct sim_world *world, const struct sim
     if (tally->answered == 0) {
         return 0;
     }
-    raise_to(&observed_ns, tally->outage_ns > 0 ? tally->outage_ns : 1);
+    observed_ns = sim_max(observed_ns, tally->outage_ns > 0 ? tally->outage_ns : 1);
     const uint64_t time_ppm = sim_muldiv64(SIM_PPM, observed_ns - tally->outage_ns, observed_ns);
     const uint64_t asked = tally->answered + missed(world, wait, kind);
     const uint64_t ppm =
@@ -416,9 +405,9 @@ static void add(const struct sim_world *world, struct totals *t, const struct si
         t->availability_ppm = available_ppm;
     }
     t->observed = true;
-    raise_to(&t->outage_max_ns, tally->outage_max_ns);
-    raise_to(&t->outage_ns, tally->outage_ns);
-    raise_to(&t->outages, tally->outages);
+    t->outage_max_ns = sim_max(t->outage_max_ns, tally->outage_max_ns);
+    t->outage_ns = sim_max(t->outage_ns, tally->outage_ns);
+    t->outages = sim_max(t->outages, tally->outages);
     t->unanswered += tally->unanswered + tally->unstarted;
     t->answered += tally->answered;
 }

@@ -1,23 +1,15 @@
 #include "sim/client/client_waits.h"
 
+#include "sim/base/sort.h"
+
 #define GRACE_FACTOR 4
 #define GRACE_NS_MIN (100 * SIM_MS)
 #define GRACE_NS_FIRST SIM_S /* Before the first answer, the usual response time is unknown. */
 
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t most(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 uint64_t sim_waits_usual_ns(const struct sim_waits *waits)
 {
-    return most(most(waits->fastest_ns, waits->slowest_ns),
-                least(waits->recent_ns[0], waits->recent_ns[1]));
+    return sim_max(sim_max(waits->fastest_ns, waits->slowest_ns),
+                   sim_min(waits->recent_ns[0], waits->recent_ns[1]));
 }
 
 /* Does a wait of this length, which ends at the clock's time, exhaust the clients' patience? */
@@ -30,9 +22,9 @@ static bool is_too_long(const struct sim_waits *waits, struct sim_wait_clock clo
     const uint64_t usual_ns = sim_waits_usual_ns(waits);
     uint64_t grace_ns = waits->timeout_ns;
     if (clock.fault_ns < clock.now_ns) {
-        grace_ns = least(grace_ns, waits->answers > 0 ? GRACE_FACTOR * usual_ns : GRACE_NS_FIRST);
+        grace_ns = sim_min(grace_ns, waits->answers > 0 ? GRACE_FACTOR * usual_ns : GRACE_NS_FIRST);
     }
-    return length_ns >= sim_add_sat(usual_ns, most(grace_ns, GRACE_NS_MIN));
+    return length_ns >= sim_add_sat(usual_ns, sim_max(grace_ns, GRACE_NS_MIN));
 }
 
 static struct sim_span end_wait(struct sim_waits *waits, struct sim_wait_clock clock,
@@ -40,7 +32,7 @@ static struct sim_span end_wait(struct sim_waits *waits, struct sim_wait_clock c
 {
     const uint64_t length_ns = until_ns - waits->since_ns;
     const bool outage = is_too_long(waits, clock, length_ns);
-    waits->longest_ns = most(waits->longest_ns, length_ns);
+    waits->longest_ns = sim_max(waits->longest_ns, length_ns);
     waits->missed += outage ? 0 : waits->failures;
     waits->failures = 0;
     waits->waiting = false;
@@ -71,7 +63,7 @@ struct sim_span sim_waits_ask(struct sim_waits *waits, struct sim_wait_clock clo
         waits->waiting = true;
         waits->since_ns = clock.now_ns;
     }
-    waits->timeout_ns = most(waits->timeout_ns, timeout_ns);
+    waits->timeout_ns = sim_max(waits->timeout_ns, timeout_ns);
     waits->open += count;
     waits->asked = count + (waits->asked_ns == clock.now_ns ? waits->asked : 0);
     waits->asked_ns = clock.now_ns;
@@ -86,12 +78,12 @@ static void learn(struct sim_waits *waits, struct sim_wait_clock clock, uint64_t
         waits->first_answer_ns = clock.now_ns;
         waits->fastest_ns = response_ns;
     }
-    waits->fastest_ns = least(waits->fastest_ns, response_ns);
+    waits->fastest_ns = sim_min(waits->fastest_ns, response_ns);
     if (response_ns < waits->timeout_ns && response_ns <= clock.now_ns - waits->first_answer_ns) {
         waits->recent_ns[1] = waits->recent_ns[0];
         waits->recent_ns[0] = response_ns;
         if (clock.now_ns <= clock.fault_ns) {
-            waits->slowest_ns = most(waits->slowest_ns, response_ns);
+            waits->slowest_ns = sim_max(waits->slowest_ns, response_ns);
         }
     }
 }

@@ -35,8 +35,7 @@ void sim_net_close_all(struct sim_world *world, uint32_t node)
         }
         /* Also one whose last messages came to nothing: the process there still waits for
          * answers. */
-        if (peer != node && hears(world, peer) &&
-            (stream_of(world, peer, node) || stream_of(world, node, peer))) {
+        if (peer != node) {
             sim_net_close(world, peer, node);
         }
     }

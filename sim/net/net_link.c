@@ -10,28 +10,11 @@ enum sim_status sim_net_init(struct sim_world *world)
     return world->cuts ? sim_fate_init(world) : SIM_ENOMEM;
 }
 
-static bool is_constant(const struct sim_dist *dist, uint64_t value)
-{
-    return dist->kind == SIM_DIST_CONSTANT && dist->a == value;
-}
-
 static bool has_rare_fates(const struct sim_link_knobs *k)
 {
     return (k->duplicate_ppm | k->reorder_ppm | k->corrupt_ppm | k->tamper_ppm | k->forge_ppm |
             k->replay_ppm) != 0 ||
            k->queue_policy != SIM_QUEUE_TAIL;
-}
-
-static bool knobs_plain(const struct sim_link_knobs *k)
-{
-    return is_constant(&k->jitter, SIM_PPM) && k->latency.kind != SIM_DIST_MIXTURE &&
-           !has_rare_fates(k);
-}
-
-static bool knobs_certain(const struct sim_link_knobs *k)
-{
-    return knobs_plain(k) && k->latency.kind == SIM_DIST_CONSTANT &&
-           (k->loss_ppm | k->burst_enter_ppm) == 0;
 }
 
 static const struct sim_knob_set *intern(struct sim_world *world,
@@ -54,17 +37,13 @@ static const struct sim_knob_set *intern(struct sim_world *world,
     }
     memcpy(&set->knobs, knobs, sizeof *knobs);
     set->rare = has_rare_fates(knobs);
-    set->plain = knobs_plain(knobs);
-    set->certain = knobs_certain(knobs);
+    set->plain = !set->rare && knobs->jitter.kind == SIM_DIST_CONSTANT &&
+                 knobs->jitter.a == SIM_PPM && knobs->latency.kind != SIM_DIST_MIXTURE;
+    set->certain = set->plain && knobs->latency.kind == SIM_DIST_CONSTANT &&
+                   (knobs->loss_ppm | knobs->burst_enter_ppm) == 0;
     world->knob_set_recent = world->knob_set_count;
     world->knob_sets[world->knob_set_count++] = set;
     return set;
-}
-
-static bool is_like_linux(const struct sim_world *world, uint32_t from, uint32_t to)
-{
-    return from < world->server_count && to < world->server_count &&
-           (world->nodes[from].linux_tcp || world->nodes[to].linux_tcp);
 }
 
 static bool is_shared(const struct sim_world *world, uint32_t from, uint32_t to)
@@ -81,7 +60,9 @@ static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32
     struct sim_link_knobs knobs;
     /* With the padding, since sets are compared as bytes. */
     memcpy(&knobs, &world->link_defaults, sizeof knobs);
-    if (is_shared(world, from, to) || is_like_linux(world, from, to)) {
+    const bool like_linux = from < world->server_count && to < world->server_count &&
+                            (world->nodes[from].linux_tcp || world->nodes[to].linux_tcp);
+    if (is_shared(world, from, to) || like_linux) {
         knobs.user_timeout_ns = 924 * SIM_S; /* Linux's tcp_retries2 = 15. */
     }
     const struct sim_plan *plan = world->plan;

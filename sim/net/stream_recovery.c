@@ -213,7 +213,6 @@ void sim_sender_timeout(struct sim_world *world, struct sim_stream *s)
         probe(world, s);
         break;
     case SIM_TIMER_REORDER:
-        s->timer = SIM_TIMER_RETRANSMIT;
         sim_sender_set_retransmission(world, s);
         detect_losses(world, s);
         if (s->lost_out > s->resent_out) {

@@ -65,8 +65,7 @@ static void transmit(struct sim_world *world, struct sim_stream *s, struct sim_s
                                   .sent_ns = world->now_ns,
                                   .ack_lost = journey->ack_lost,
                                   .ack_delay_ns = journey->ack_delay_ns};
-    when = sim_add_sat(when, journey->delay_ns);
-    when = when > s->link->last_arrival_ns ? when : s->link->last_arrival_ns;
+    when = sim_max(sim_add_sat(when, journey->delay_ns), s->link->last_arrival_ns);
     s->link->last_arrival_ns = when;
     g->arriving = when - world->now_ns <= SIM_STREAM_RTO_MIN_NS;
     sim_world_push(world, when, SIM_PEND_PACKET, s->to, (uintptr_t)packet, 0);
@@ -161,8 +160,7 @@ void sim_sender_send_segment(struct sim_world *world, struct sim_stream *s, uint
         if (g->packets == 0) {
             journey = one;
         }
-        const uint64_t left = s->written - s->sent;
-        s->sent += left < SIM_STREAM_MSS ? left : SIM_STREAM_MSS;
+        s->sent += sim_min(s->written - s->sent, SIM_STREAM_MSS);
         g->packets++;
         if (one.lost) {
             break;

@@ -68,8 +68,7 @@ uint64_t sim_sender_timeout_ns(const struct sim_stream *s)
 
 static uint64_t gives_up_at_ns(const struct sim_stream *s)
 {
-    const uint64_t sent_ns = s->segments->first_sent_ns;
-    return sim_add_sat(sent_ns > s->answered_ns ? sent_ns : s->answered_ns,
+    return sim_add_sat(sim_max(s->segments->first_sent_ns, s->answered_ns),
                        s->link->set->knobs.user_timeout_ns);
 }
 
@@ -100,8 +99,7 @@ static void set_timeout(struct sim_world *world, struct sim_stream *s, enum sim_
                         uint64_t timeout_ns)
 {
     const uint64_t when = sim_add_sat(world->now_ns, timeout_ns);
-    const uint64_t give_up = gives_up_at_ns(s);
-    const uint64_t end = give_up > world->now_ns ? give_up : world->now_ns;
+    const uint64_t end = sim_max(gives_up_at_ns(s), world->now_ns);
     sim_sender_set_timer(world, s, timer, when < end ? when : end);
 }
 
