@@ -8,6 +8,29 @@
 #include "nodes/process/workloads.h"
 #include "sim/base/heap.h"
 
+cJSON *body_field(const cJSON *object, const char *name)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, name);
+}
+
+const char *body_text(const cJSON *object, const char *name)
+{
+    return cJSON_GetStringValue(body_field(object, name));
+}
+
+cJSON *body_new(const char *type)
+{
+    cJSON *body = cJSON_CreateObject();
+    (void)cJSON_AddStringToObject(body, "type", type);
+    return body;
+}
+
+bool body_is_error(const cJSON *body)
+{
+    const char *type = body_text(body, "type");
+    return type && strcmp(type, "error") == 0;
+}
+
 /* ---- Numbers -------------------------------------------------------------------------------- */
 
 #define EXACT_DIGITS 15 /* cJSON reads, compares and prints integers of so many digits exactly. */
@@ -118,28 +141,19 @@ static cJSON *transaction(const struct sim_operation *operation)
 
 cJSON *body_of_request(const struct sim_operation *operation)
 {
-    /* The type of each request, and the name of its field with the operation's value. */
-    static const struct {
-        const char *type;
-        const char *value;
-    } requests[SIM_FUNCTION_COUNT] = {
-        [SIM_READ] = {"read", NULL},  [SIM_WRITE] = {"write", "value"},
-        [SIM_CAS] = {"cas", "to"},    [SIM_READ_LIST] = {"txn", NULL},
-        [SIM_APPEND] = {"txn", NULL}, [SIM_TXN] = {"txn", NULL},
-    };
     const uint32_t function = operation->function;
     if (function >= SIM_FUNCTION_OWN) {
         return workloads_request(operation);
     }
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", requests[function].type);
+    cJSON *body = body_new(function > SIM_CAS ? "txn" : sim_operation_types[function].name);
     if (function > SIM_CAS) {
         (void)cJSON_AddItemToObject(body, "txn", transaction(operation));
         return body;
     }
     (void)cJSON_AddItemToObject(body, "key", body_number(operation->key));
-    if (requests[function].value) {
-        (void)cJSON_AddItemToObject(body, requests[function].value, body_number(operation->value));
+    const char *value = sim_operation_types[function].value.name;
+    if (value) {
+        (void)cJSON_AddItemToObject(body, value, body_number(operation->value));
     }
     if (function == SIM_CAS) {
         (void)cJSON_AddItemToObject(body, "from",
@@ -172,10 +186,9 @@ const char *body_result_field(uint32_t function)
 
 bool body_has_fitting_type(cJSON *request, const cJSON *reply)
 {
-    const char *said = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "type"));
+    const char *said = body_text(reply, "type");
     char right[64];
-    (void)snprintf(right, sizeof right, "%s_ok",
-                   cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(request, "type")));
+    (void)snprintf(right, sizeof right, "%s_ok", body_text(request, "type"));
     cJSON_Delete(request);
     return said && (strcmp(said, right) == 0 || strcmp(said, "error") == 0);
 }
@@ -207,7 +220,7 @@ void body_add_word(struct body_answer *answer, const cJSON *value)
     add_word(answer, word_of(value));
 }
 
-static void add_list(struct body_answer *answer, const cJSON *list)
+void body_add_list(struct body_answer *answer, const cJSON *list)
 {
     const cJSON *element;
     cJSON_ArrayForEach(element, list)
@@ -219,7 +232,7 @@ static void add_list(struct body_answer *answer, const cJSON *list)
 static enum body_verdict read_transaction(const struct sim_operation *operation, const cJSON *body,
                                           struct body_answer *answer)
 {
-    const cJSON *row = cJSON_GetObjectItemCaseSensitive(body, "txn");
+    const cJSON *row = body_field(body, "txn");
     struct sim_part part;
     row = cJSON_IsArray(row) ? row->child : NULL;
     for (uint32_t i = 0; sim_operation_part(operation, i, &part); i++) {
@@ -232,7 +245,7 @@ static enum body_verdict read_transaction(const struct sim_operation *operation,
             if (operation->function == SIM_TXN) {
                 add_word(answer, (uint64_t)cJSON_GetArraySize(value));
             }
-            add_list(answer, value);
+            body_add_list(answer, value);
         } else if (part.function == SIM_READ || operation->function == SIM_APPEND) {
             body_add_word(answer, value);
         }
@@ -253,7 +266,7 @@ enum code {
 static enum body_verdict read_error(const struct sim_operation *operation, const cJSON *body,
                                     struct body_answer *answer)
 {
-    const cJSON *number = cJSON_GetObjectItemCaseSensitive(body, "code");
+    const cJSON *number = body_field(body, "code");
     const int code = cJSON_IsNumber(number) ? number->valueint : 0;
     switch (code) {
     case NOT_SUPPORTED:
@@ -286,14 +299,13 @@ enum body_verdict body_read_answer(const struct sim_operation *operation, const 
                                    struct body_answer *answer)
 {
     *answer = (struct body_answer){.answer = SIM_ANSWER_OK};
-    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
-    if (type && strcmp(type, "error") == 0) {
+    if (body_is_error(body)) {
         return read_error(operation, body, answer);
     }
     if (operation->function >= SIM_FUNCTION_OWN) {
         return workloads_read_answer(operation, body, answer);
     }
-    const cJSON *value = cJSON_GetObjectItemCaseSensitive(body, "value");
+    const cJSON *value = body_field(body, "value");
     switch (operation->function) {
     case SIM_READ_LIST:
     case SIM_APPEND:

@@ -10,6 +10,12 @@
 /* Parse JSON; NULL if it is invalid. An integer of more than 15 digits, which a double would round,
  * becomes a raw item with its digits. Release with cJSON_Delete(). */
 cJSON *body_parse(const char *text, size_t size_bytes);
+/* A member of an object, and its text; NULL if there is none. */
+cJSON *body_field(const cJSON *object, const char *name);
+const char *body_text(const cJSON *object, const char *name);
+/* A body with only its type; release with cJSON_Delete(). */
+cJSON *body_new(const char *type);
+bool body_is_error(const cJSON *body);
 /* An item that prints as exactly this number. */
 cJSON *body_number(uint64_t value);
 /* Is the item an integer of 64 bits with a sign? */
@@ -39,6 +45,7 @@ struct body_answer {
 /* Add a word for a value: an integer from 0 to 2^63 - 1 as it is, 0 for null, and a hash for all
  * others. */
 void body_add_word(struct body_answer *answer, const cJSON *value);
+void body_add_list(struct body_answer *answer, const cJSON *list); /* One for each element. */
 
 /* Read the result of an operation from a reply's body. */
 enum body_verdict body_read_answer(const struct sim_operation *operation, const cJSON *body,

@@ -152,8 +152,7 @@ bool consumers_polled(struct consumers *consumers, struct sim_env *env, uint32_t
         struct consumed_log *consumed =
             valid && polled.count > 0 && *end == '\0' ? log_of(consumers, env, key) : NULL;
         if (consumed) {
-            take_rows(consumed, env, client,
-                      cJSON_GetObjectItemCaseSensitive(offsets, rows->string), &polled);
+            take_rows(consumed, env, client, body_field(offsets, rows->string), &polled);
             add_offset(last, key, polled.words[polled.count - 2]);
         }
         free(polled.words);

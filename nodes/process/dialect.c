@@ -54,21 +54,16 @@ static void translate_column(const cJSON *rows, int column, uint64_t (*by)(uint6
     }
 }
 
-static cJSON *field(const cJSON *body, const char *name)
-{
-    return cJSON_GetObjectItemCaseSensitive(body, name);
-}
-
 /* ---- Requests ------------------------------------------------------------------------------- */
 
 void dialect_request(const struct sim_operation *operation, cJSON *body)
 {
     static const char *const values[] = {"value", "from", "to", "message", "element", "msg"};
     for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
-        translate(field(body, values[i]), dialect_value);
+        translate(body_field(body, values[i]), dialect_value);
     }
-    translate_column(field(body, "txn"), 2, dialect_value);
-    if (cJSON_IsNull(field(body, "from"))) { /* No client writes 0. */
+    translate_column(body_field(body, "txn"), 2, dialect_value);
+    if (cJSON_IsNull(body_field(body, "from"))) { /* No client writes 0. */
         (void)cJSON_ReplaceItemInObjectCaseSensitive(body, "from", body_number(0));
     }
     if (operation->function == WORKLOADS_ECHO) {
@@ -99,7 +94,7 @@ static bool repeats_transaction(const struct sim_operation *operation, const cJS
 {
     cJSON *request = body_of_request(operation);
     const cJSON *row = rows ? rows->child : NULL;
-    const cJSON *asked = field(request, "txn")->child;
+    const cJSON *asked = body_field(request, "txn")->child;
     while (asked && row && cJSON_GetArraySize(row) == 3 &&
            cJSON_Compare(asked->child, row->child, true) &&
            cJSON_Compare(asked->child->next, row->child->next, true)) {
@@ -115,7 +110,7 @@ static void translate_echo(const struct sim_operation *operation, cJSON *body)
 {
     cJSON *request = body_of_request(operation);
     dialect_request(operation, request);
-    if (cJSON_Compare(field(request, "echo"), field(body, "echo"), true)) {
+    if (cJSON_Compare(body_field(request, "echo"), body_field(body, "echo"), true)) {
         (void)cJSON_ReplaceItemInObjectCaseSensitive(body, "echo", body_number(operation->value));
     }
     cJSON_Delete(request);
@@ -123,14 +118,14 @@ static void translate_echo(const struct sim_operation *operation, cJSON *body)
 
 const char *dialect_answer(const struct sim_operation *operation, cJSON *body)
 {
-    if (strcmp(field(body, "type")->valuestring, "error") == 0) {
+    if (body_is_error(body)) {
         return NULL;
     }
     const char *name = body_result_field(operation->function);
     if (has_other_field(body, name)) {
         return "an answer with an unknown field";
     }
-    cJSON *result = field(body, name);
+    cJSON *result = body_field(body, name);
     if (strcmp(name, "txn") == 0) {
         translate_column(result, 2, original_value);
         return repeats_transaction(operation, result) ? NULL : "another transaction than it got";

@@ -172,8 +172,7 @@ static void init_timed_out(struct process_node *node, struct sim_env *env)
 static void answer_start(struct process_node *node, struct sim_env *env, const cJSON *body,
                          const char *line)
 {
-    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
-    if (type && strcmp(type, "error") == 0) {
+    if (body_is_error(body)) {
         process_fail(node, "returned an error for a start-up message: %s", line);
     }
     if (node->stage == PROCESS_STARTING) {
@@ -238,8 +237,8 @@ static bool ask_service(struct process_node *node, struct sim_env *env, const ch
 static void deliver(struct process_node *node, struct sim_env *env, const char *line)
 {
     cJSON *message = body_parse(line, strlen(line));
-    cJSON *body = cJSON_GetObjectItemCaseSensitive(message, "body");
-    const char *to = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(message, "dest"));
+    cJSON *body = body_field(message, "body");
+    const char *to = body_text(message, "dest");
     const uint32_t client = to ? number_of(to, 'c') : UINT32_MAX;
     const uint32_t place = to ? number_of(to, 'n') - first_id(env) : UINT32_MAX;
     count_message(env, client != UINT32_MAX);
@@ -257,7 +256,7 @@ static void deliver(struct process_node *node, struct sim_env *env, const char *
     } else if (place == topology_place(env)) {
         post(node, env, line);
     } else {
-        const bool reply = cJSON_GetObjectItemCaseSensitive(body, "in_reply_to");
+        const bool reply = body_field(body, "in_reply_to");
         sim_send(env, sim_group_member(env, place), reply ? REPLY : REQUEST, line,
                  (uint32_t)strlen(line));
     }

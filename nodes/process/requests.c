@@ -99,7 +99,7 @@ bool requests_send_one(struct process_node *node, struct sim_env *env)
     sim_tell(env, WORKLOADS_TELL_ASKED, (const uint64_t[]){operation->client}, 1);
     cJSON *body = body_of_request(operation);
     consumers_request(&node->consumers, env, operation, maelstrom, body);
-    asked->offsets = cJSON_Duplicate(cJSON_GetObjectItemCaseSensitive(body, "offsets"), true);
+    asked->offsets = cJSON_Duplicate(body_field(body, "offsets"), true);
     if (maelstrom) {
         dialect_request(operation, body);
     }
@@ -127,12 +127,10 @@ static struct asked *answered(struct process_node *node, struct sim_env *env, ui
 static enum body_verdict take_poll(struct process_node *node, struct sim_env *env,
                                    struct asked *asked, const cJSON *body, struct body_answer *said)
 {
-    cJSON *commit = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(commit, "type", "commit_offsets");
+    cJSON *commit = body_new("commit_offsets");
     cJSON *last = cJSON_AddObjectToObject(commit, "offsets");
-    const bool valid =
-        consumers_polled(&node->consumers, env, asked->operation.client, asked->offsets,
-                         cJSON_GetObjectItemCaseSensitive(body, "msgs"), last);
+    const bool valid = consumers_polled(&node->consumers, env, asked->operation.client,
+                                        asked->offsets, body_field(body, "msgs"), last);
     if (!valid || !sim_setting(env, PROCESS_MAELSTROM) || cJSON_GetArraySize(last) == 0) {
         cJSON_Delete(commit);
         return valid ? BODY_ANSWERED : BODY_STRANGE;
@@ -164,7 +162,7 @@ void requests_answer(struct process_node *node, struct sim_env *env, uint32_t cl
                      const char *line)
 {
     int64_t id;
-    if (!body_integer(cJSON_GetObjectItemCaseSensitive(body, "in_reply_to"), &id) || id < 0) {
+    if (!body_integer(body_field(body, "in_reply_to"), &id) || id < 0) {
         return;
     }
     const bool commits = id >= COMMIT_ID;

@@ -54,16 +54,9 @@ uint32_t services_place(const char *name, uint32_t size)
 
 /* ---- Requests and answers, as JSON ---------------------------------------------------------- */
 
-static cJSON *ok(const char *type)
-{
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", type);
-    return body;
-}
-
 static cJSON *error(int code, const char *text)
 {
-    cJSON *body = ok("error");
+    cJSON *body = body_new("error");
     (void)cJSON_AddNumberToObject(body, "code", code);
     (void)cJSON_AddStringToObject(body, "text", text);
     return body;
@@ -71,20 +64,18 @@ static cJSON *error(int code, const char *text)
 
 static cJSON *compare_and_set(const cJSON *request, const char *current, const cJSON **change)
 {
-    const bool creates =
-        cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(request, "create_if_not_exists"));
+    const bool creates = cJSON_IsTrue(body_field(request, "create_if_not_exists"));
     if (!current && !creates) {
         return error(20, "the key does not exist");
     }
     cJSON *value = current ? body_parse(current, strlen(current)) : NULL;
-    const bool met =
-        !current || cJSON_Compare(value, cJSON_GetObjectItemCaseSensitive(request, "from"), true);
+    const bool met = !current || cJSON_Compare(value, body_field(request, "from"), true);
     cJSON_Delete(value);
     if (!met) {
         return error(22, "the key holds another value");
     }
-    *change = cJSON_GetObjectItemCaseSensitive(request, "to");
-    return ok("cas_ok");
+    *change = body_field(request, "to");
+    return body_new("cas_ok");
 }
 
 /* The answer to a request for a key with the value `current`, NULL if the key does not exist. If
@@ -93,15 +84,15 @@ static cJSON *answer_of(const cJSON *request, const char *type, const char *curr
                         const cJSON **change)
 {
     if (strcmp(type, "read") == 0) {
-        cJSON *body = current ? ok("read_ok") : error(20, "the key does not exist");
+        cJSON *body = current ? body_new("read_ok") : error(20, "the key does not exist");
         if (current) {
             (void)cJSON_AddItemToObject(body, "value", body_parse(current, strlen(current)));
         }
         return body;
     }
     if (strcmp(type, "write") == 0) {
-        *change = cJSON_GetObjectItemCaseSensitive(request, "value");
-        return ok("write_ok");
+        *change = body_field(request, "value");
+        return body_new("write_ok");
     }
     return strcmp(type, "cas") == 0 ? compare_and_set(request, current, change)
                                     : error(10, "this request type is not supported");
@@ -232,7 +223,7 @@ static cJSON *give_time(struct services *s, struct sim_env *env, const char *typ
     if (!log_change(env, LIN_TSO, "", "")) {
         return error(11, "the disk is full");
     }
-    cJSON *body = ok("ts_ok");
+    cJSON *body = body_new("ts_ok");
     (void)cJSON_AddNumberToObject(body, "ts", (double)s->stamps[LIN_TSO]);
     apply(s, env, LIN_TSO, 0, "", "");
     return body;
@@ -264,14 +255,14 @@ static cJSON *serve_key(struct services *s, struct sim_env *env, uint32_t servic
 static cJSON *serve(struct services *s, struct sim_env *env, uint32_t service, uint32_t from,
                     const cJSON *request)
 {
-    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(request, "type"));
+    const char *type = body_text(request, "type");
     if (!type) {
         return error(12, "the request has no type");
     }
     if (service == LIN_TSO) {
         return give_time(s, env, type);
     }
-    char *key = cJSON_PrintUnformatted(cJSON_GetObjectItemCaseSensitive(request, "key"));
+    char *key = cJSON_PrintUnformatted(body_field(request, "key"));
     cJSON *body = key ? serve_key(s, env, service, from, request, type, key)
                       : error(12, "the request has no key");
     cJSON_free(key);
@@ -301,10 +292,10 @@ static void reply_later(struct services *s, struct sim_env *env, uint32_t to, co
 static void on_request(struct services *s, struct sim_env *env, const struct sim_event *event)
 {
     cJSON *message = body_parse((const char *)event->data, event->size_bytes);
-    const cJSON *request = cJSON_GetObjectItemCaseSensitive(message, "body");
-    const cJSON *from = cJSON_GetObjectItemCaseSensitive(message, "src");
-    const cJSON *id = cJSON_GetObjectItemCaseSensitive(request, "msg_id");
-    const char *to = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(message, "dest"));
+    const cJSON *request = body_field(message, "body");
+    const cJSON *from = body_field(message, "src");
+    const cJSON *id = body_field(request, "msg_id");
+    const char *to = body_text(message, "dest");
     const int service = to ? sim_name_index(names, to) : -1;
     if (service >= 0 && cJSON_IsString(from) && cJSON_IsObject(request)) {
         cJSON *body = serve(s, env, (uint32_t)service, event->from, request);

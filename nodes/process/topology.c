@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "nodes/process/body.h"
+
 const char *const topology_names[] = {"none", "total", "line",  "ring",  "grid",
                                       "tree", "tree2", "tree3", "tree4", NULL};
 
@@ -19,8 +21,7 @@ static cJSON *name(uint32_t number)
 
 cJSON *topology_init(const struct sim_env *env, uint32_t first)
 {
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", "init");
+    cJSON *body = body_new("init");
     (void)cJSON_AddItemToObject(body, "node_id", name(first + topology_place(env)));
     cJSON *ids = cJSON_AddArrayToObject(body, "node_ids");
     for (uint32_t i = 0; i < sim_group_size(env); i++) {
@@ -75,8 +76,7 @@ static bool are_neighbours(enum topology shape, uint32_t a, uint32_t b, uint32_t
 cJSON *topology_message(const struct sim_env *env, uint32_t first, enum topology shape)
 {
     const uint32_t count = sim_group_size(env);
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", "topology");
+    cJSON *body = body_new("topology");
     cJSON *all = cJSON_AddObjectToObject(body, "topology");
     for (uint32_t i = 0; i < count; i++) {
         cJSON *node = name(first + i);

@@ -2,14 +2,8 @@
 
 #include <stdio.h>
 
-#define OFFSET                                                                                     \
-    {                                                                                              \
-        "offset", 0, 99                                                                            \
-    }
-#define DELTA                                                                                      \
-    {                                                                                              \
-        "delta", 1, 9                                                                              \
-    }
+#define OFFSET .value = {"offset", 0, 99}
+#define DELTA .value = {"delta", 1, 9}
 #define PLACE(function) [WORKLOADS_##function - SIM_FUNCTION_OWN]
 
 const struct sim_operation_type workloads_operations[WORKLOADS_COUNT] = {
@@ -22,16 +16,16 @@ const struct sim_operation_type workloads_operations[WORKLOADS_COUNT] = {
     PLACE(ADD) = {"add", "Adds an element to the set.", .value = {"element"}},
     PLACE(READ_SET) = {"read_set", "Reads the whole set.", .result = "elements", .reads = true,
                        .list = true},
-    PLACE(INCREMENT) = {"increment", "Increases the counter.", .value = DELTA},
-    PLACE(DECREMENT) = {"decrement", "Decreases the counter.", .value = DELTA},
+    PLACE(INCREMENT) = {"increment", "Increases the counter.", DELTA},
+    PLACE(DECREMENT) = {"decrement", "Decreases the counter.", DELTA},
     PLACE(READ_COUNTER) = {"read_counter", "Reads the counter.", .result = "sum", .reads = true},
     PLACE(SEND) = {"send", "Appends a message to a log.", .key = {"key"}, .value = {"msg"},
                    .result = "offset"},
-    PLACE(POLL) = {"poll", "Reads a log, starting at an offset.", .key = {"key"}, .value = OFFSET,
+    PLACE(POLL) = {"poll", "Reads a log, starting at an offset.", .key = {"key"}, OFFSET,
                    .result = "alternating offsets and messages", .reads = true, .list = true},
     PLACE(COMMIT_OFFSETS) = {"commit_offsets",
                              "Commits the offset up to which a log has been processed.",
-                             .key = {"key"}, .value = OFFSET},
+                             .key = {"key"}, OFFSET},
     PLACE(LIST_COMMITTED_OFFSETS) = {"list_committed_offsets",
                                      "Reads the committed offset of a log.", .key = {"key"},
                                      .result = "offset, if any", .reads = true, .list = true},
@@ -47,24 +41,10 @@ const struct sim_tell_info workloads_tells[WORKLOADS_TELLS] = {
     [WORKLOADS_TELL_MESSAGE] = {"message", (const char *const[]){"of_client", NULL}, true},
 };
 
-/* Maelstrom's names of these requests, and of the field with their value; NULL: no value. */
-static const struct {
-    const char *type;
-    const char *value;
-} requests[WORKLOADS_COUNT] = {
-    PLACE(ECHO) = {"echo", "echo"},
-    PLACE(GENERATE) = {"generate", NULL},
-    PLACE(BROADCAST) = {"broadcast", "message"},
-    PLACE(READ_MESSAGES) = {"read", NULL},
-    PLACE(ADD) = {"add", "element"},
-    PLACE(READ_SET) = {"read", NULL},
-    PLACE(INCREMENT) = {"add", "delta"},
-    PLACE(DECREMENT) = {"add", "delta"},
-    PLACE(READ_COUNTER) = {"read", NULL},
-    PLACE(SEND) = {"send", "msg"},
-    PLACE(POLL) = {"poll", NULL},
-    PLACE(COMMIT_OFFSETS) = {"commit_offsets", NULL},
-    PLACE(LIST_COMMITTED_OFFSETS) = {"list_committed_offsets", NULL},
+/* Maelstrom's types of requests, where they differ from the names above. */
+static const char *const types[WORKLOADS_COUNT] = {
+    PLACE(READ_MESSAGES) = "read", PLACE(READ_SET) = "read", PLACE(READ_COUNTER) = "read",
+    PLACE(INCREMENT) = "add",      PLACE(DECREMENT) = "add",
 };
 
 /* As in Maelstrom, the name of a log is a text. */
@@ -78,27 +58,21 @@ cJSON *workloads_request(const struct sim_operation *operation)
 {
     const uint32_t place = operation->function - SIM_FUNCTION_OWN;
     char name[24];
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", requests[place].type);
-    if (requests[place].value) {
-        (void)cJSON_AddItemToObject(body, requests[place].value,
-                                    operation->function == WORKLOADS_DECREMENT
-                                        ? cJSON_CreateNumber(-(double)operation->value)
-                                        : body_number(operation->value));
-    }
-    switch (operation->function) {
-    case WORKLOADS_SEND:
-        (void)cJSON_AddStringToObject(body, "key", log_name(operation, name));
-        break;
-    case WORKLOADS_POLL:
-    case WORKLOADS_COMMIT_OFFSETS:
+    const struct sim_operation_type *type = &workloads_operations[place];
+    cJSON *body = body_new(types[place] ? types[place] : type->name);
+    if (operation->function == WORKLOADS_POLL || operation->function == WORKLOADS_COMMIT_OFFSETS) {
         (void)cJSON_AddItemToObject(cJSON_AddObjectToObject(body, "offsets"),
                                     log_name(operation, name), body_number(operation->value));
-        break;
-    case WORKLOADS_LIST_COMMITTED_OFFSETS:
+    } else if (operation->function == WORKLOADS_DECREMENT) {
+        (void)cJSON_AddNumberToObject(body, type->value.name, -(double)operation->value);
+    } else if (type->value.name) {
+        (void)cJSON_AddItemToObject(body, type->value.name, body_number(operation->value));
+    }
+    if (operation->function == WORKLOADS_SEND) {
+        (void)cJSON_AddStringToObject(body, "key", log_name(operation, name));
+    } else if (operation->function == WORKLOADS_LIST_COMMITTED_OFFSETS) {
         (void)cJSON_AddItemToArray(cJSON_AddArrayToObject(body, "keys"),
                                    cJSON_CreateString(log_name(operation, name)));
-        break;
     }
     return body;
 }
@@ -116,16 +90,11 @@ static bool is_map(const cJSON *item)
     return cJSON_IsObject(item) || cJSON_IsNull(item);
 }
 
-static bool is_offset(const cJSON *item)
-{
-    int64_t offset;
-    return body_integer(item, &offset) && offset >= 0;
-}
-
 static enum body_verdict read_offset(const cJSON *offset, struct body_answer *answer)
 {
+    int64_t value;
     body_add_word(answer, offset);
-    return is_offset(offset) ? BODY_ANSWERED : BODY_STRANGE;
+    return body_integer(offset, &value) && value >= 0 ? BODY_ANSWERED : BODY_STRANGE;
 }
 
 enum body_verdict workloads_read_poll(const cJSON *rows, struct body_answer *answer)
@@ -139,16 +108,6 @@ enum body_verdict workloads_read_poll(const cJSON *rows, struct body_answer *ans
         body_add_word(answer, row->child->next);
     }
     return !rows || is_list(rows) ? BODY_ANSWERED : BODY_STRANGE;
-}
-
-static enum body_verdict read_elements(const cJSON *elements, struct body_answer *answer)
-{
-    const cJSON *element;
-    cJSON_ArrayForEach(element, elements)
-    {
-        body_add_word(answer, element);
-    }
-    return is_list(elements) ? BODY_ANSWERED : BODY_STRANGE;
 }
 
 static enum body_verdict read_value(const cJSON *value, struct body_answer *answer)
@@ -173,9 +132,8 @@ enum body_verdict workloads_read_answer(const struct sim_operation *operation, c
                                         struct body_answer *answer)
 {
     char name[24];
-    const cJSON *result =
-        cJSON_GetObjectItemCaseSensitive(body, body_result_field(operation->function));
-    const cJSON *of_log = cJSON_GetObjectItemCaseSensitive(result, log_name(operation, name));
+    const cJSON *result = body_field(body, body_result_field(operation->function));
+    const cJSON *of_log = body_field(result, log_name(operation, name));
     switch (operation->function) {
     case WORKLOADS_ECHO:
     case WORKLOADS_GENERATE:
@@ -184,7 +142,8 @@ enum body_verdict workloads_read_answer(const struct sim_operation *operation, c
         return read_offset(result, answer);
     case WORKLOADS_READ_MESSAGES:
     case WORKLOADS_READ_SET:
-        return read_elements(result, answer);
+        body_add_list(answer, result);
+        return is_list(result) ? BODY_ANSWERED : BODY_STRANGE;
     case WORKLOADS_READ_COUNTER:
         return read_sum(result, answer);
     case WORKLOADS_POLL:

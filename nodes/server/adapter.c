@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "nodes/process/topology.h"
 #include "nodes/server/server.h"
 
 #define INIT_ID 1
@@ -13,11 +14,6 @@ struct server_request {
     uint64_t id;
     bool refused; /* It had no effect, so the client may send it again. */
 };
-
-static const cJSON *member(const cJSON *object, const char *key)
-{
-    return cJSON_GetObjectItemCaseSensitive(object, key);
-}
 
 /* Deletes `body`. */
 static void tell(struct server *server, struct sim_env *env, uint32_t client, cJSON *body)
@@ -39,17 +35,7 @@ static void tell(struct server *server, struct sim_env *env, uint32_t client, cJ
 
 void server_greet_adapter(struct server *server, struct sim_env *env)
 {
-    char name[16];
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", "init");
-    (void)snprintf(name, sizeof name, "n%u", server_place(env) + 1);
-    (void)cJSON_AddStringToObject(body, "node_id", name);
-    cJSON *names = cJSON_AddArrayToObject(body, "node_ids");
-    for (uint32_t i = 0; i < sim_group_size(env); i++) {
-        (void)snprintf(name, sizeof name, "n%u", i + 1);
-        (void)cJSON_AddItemToArray(names, cJSON_CreateString(name));
-    }
-    tell(server, env, 0, body);
+    tell(server, env, 0, topology_init(env, 1));
 }
 
 /* ---- Requests ------------------------------------------------------------------------------- */
@@ -59,13 +45,11 @@ static cJSON *log_request(const struct sim_operation *operation)
 {
     char key[24];
     (void)snprintf(key, sizeof key, "%" PRIu64, operation->key);
-    cJSON *body = cJSON_CreateObject();
+    cJSON *body = body_new(operation->function == SIM_SEND ? "send" : "poll");
     if (operation->function == SIM_SEND) {
-        (void)cJSON_AddStringToObject(body, "type", "send");
         (void)cJSON_AddStringToObject(body, "key", key);
         (void)cJSON_AddNumberToObject(body, "msg", (double)operation->value);
     } else {
-        (void)cJSON_AddStringToObject(body, "type", "poll");
         (void)cJSON_AddNumberToObject(cJSON_AddObjectToObject(body, "offsets"), key,
                                       (double)operation->expected);
     }
@@ -127,11 +111,11 @@ static enum body_verdict read_log_answer(const struct sim_operation *operation, 
                                          struct body_answer *answer)
 {
     if (operation->function == SIM_SEND) {
-        body_add_word(answer, member(body, "offset"));
-        return cJSON_IsNumber(member(body, "offset")) ? BODY_ANSWERED : BODY_STRANGE;
+        body_add_word(answer, body_field(body, "offset"));
+        return cJSON_IsNumber(body_field(body, "offset")) ? BODY_ANSWERED : BODY_STRANGE;
     }
     const cJSON *pair;
-    const cJSON *pairs = cJSON_GetArrayItem(member(body, "msgs"), 0);
+    const cJSON *pairs = cJSON_GetArrayItem(body_field(body, "msgs"), 0);
     cJSON_ArrayForEach(pair, pairs)
     {
         if (cJSON_GetArraySize(pair) != 2) {
@@ -140,13 +124,7 @@ static enum body_verdict read_log_answer(const struct sim_operation *operation, 
         body_add_word(answer, pair->child);
         body_add_word(answer, pair->child->next);
     }
-    return cJSON_IsObject(member(body, "msgs")) ? BODY_ANSWERED : BODY_STRANGE;
-}
-
-static bool is_error(const cJSON *body)
-{
-    const char *type = cJSON_GetStringValue(member(body, "type"));
-    return type && strcmp(type, "error") == 0;
+    return cJSON_IsObject(body_field(body, "msgs")) ? BODY_ANSWERED : BODY_STRANGE;
 }
 
 static enum body_verdict read_answer(const struct server *server,
@@ -157,10 +135,10 @@ static enum body_verdict read_answer(const struct server *server,
     if (!body_has_fitting_type(request_of(server, operation), body)) {
         return BODY_STRANGE;
     }
-    if (!is_error(body) && operation->function >= SIM_FUNCTION_OWN) {
+    if (!body_is_error(body) && operation->function >= SIM_FUNCTION_OWN) {
         return server->product->extension->answer(operation, body, answer);
     }
-    if (!is_error(body) && sim_function_object(operation->function) == SIM_OBJECT_LOG) {
+    if (!body_is_error(body) && sim_function_object(operation->function) == SIM_OBJECT_LOG) {
         return read_log_answer(operation, body, answer);
     }
     return body_read_answer(operation, body, answer);
@@ -169,7 +147,7 @@ static enum body_verdict read_answer(const struct server *server,
 /* A refusal may name the node to ask instead: "leader": "n2". */
 static void refuse(struct sim_env *env, struct server_request *request, const cJSON *body)
 {
-    const char *leader = cJSON_GetStringValue(member(body, "leader"));
+    const char *leader = body_text(body, "leader");
     const unsigned long number = leader && leader[0] == 'n' ? strtoul(leader + 1, NULL, 10) : 0;
     const bool known = number >= 1 && number <= sim_group_size(env);
     request->refused = true;
@@ -207,8 +185,8 @@ static void answer(struct server *server, struct sim_env *env, struct server_req
 void server_adapter_line(struct server *server, struct sim_env *env, const char *line)
 {
     cJSON *message = body_parse(line, strlen(line));
-    const cJSON *body = member(message, "body");
-    const cJSON *number = member(body, "in_reply_to");
+    const cJSON *body = body_field(message, "body");
+    const cJSON *number = body_field(body, "in_reply_to");
     const bool replies = cJSON_IsNumber(number) && number->valuedouble >= 1 &&
                          number->valuedouble <= (double)server->last_id;
     const uint64_t id = replies ? (uint64_t)number->valuedouble : 0;
@@ -218,7 +196,7 @@ void server_adapter_line(struct server *server, struct sim_env *env, const char 
     }
     if (!cJSON_IsObject(body)) {
         server_give_up(server, env, "has an adapter that wrote an invalid message: %.200s", line);
-    } else if (id == INIT_ID && is_error(body)) {
+    } else if (id == INIT_ID && body_is_error(body)) {
         server_give_up(server, env, "has an adapter that failed to start: %.200s", line);
     } else {
         server->adapter_is_ready = server->adapter_is_ready || id == INIT_ID;

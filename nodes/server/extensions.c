@@ -13,8 +13,7 @@ static const struct sim_operation_type log_operations[] = {
 
 static cJSON *log_request(const struct sim_operation *operation)
 {
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", "read_log");
+    cJSON *body = body_new("read_log");
     (void)cJSON_AddNumberToObject(body, "key", (double)operation->key);
     return body;
 }
@@ -22,12 +21,8 @@ static cJSON *log_request(const struct sim_operation *operation)
 static enum body_verdict log_answer(const struct sim_operation *operation, const cJSON *body,
                                     struct body_answer *answer)
 {
-    const cJSON *values = cJSON_GetObjectItemCaseSensitive(body, "values");
-    const cJSON *value;
-    cJSON_ArrayForEach(value, values)
-    {
-        body_add_word(answer, value);
-    }
+    const cJSON *values = body_field(body, "values");
+    body_add_list(answer, values);
     return cJSON_IsArray(values) ? BODY_ANSWERED : BODY_STRANGE;
 }
 

@@ -111,7 +111,7 @@ static uint32_t start_program(struct server *server, const struct sim_env *env, 
     char *environment[ENVIRONMENT_MAX + 1] = {NULL};
     size_t count = 0;
     for (size_t i = 0; i < sizeof fixed / sizeof *fixed; i++) {
-        if (!cJSON_GetObjectItemCaseSensitive(variables, fixed[i][0])) {
+        if (!body_field(variables, fixed[i][0])) {
             count += asprintf(&environment[count], "%s=%s", fixed[i][0], fixed[i][1]) >= 0;
         }
     }

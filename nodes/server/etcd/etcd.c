@@ -36,8 +36,7 @@ static cJSON *request(const struct sim_operation *operation)
     const struct sim_operation_type *type = &operations[operation->function - SIM_FUNCTION_OWN];
     const char *const names[] = {type->key.name, type->value.name, type->expected.name};
     const uint64_t numbers[] = {operation->key, operation->value, operation->expected};
-    cJSON *body = cJSON_CreateObject();
-    (void)cJSON_AddStringToObject(body, "type", type->name);
+    cJSON *body = body_new(type->name);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (names[i]) {
             (void)cJSON_AddItemToObject(body, names[i], body_number(numbers[i]));
@@ -49,7 +48,7 @@ static cJSON *request(const struct sim_operation *operation)
 static enum body_verdict answer(const struct sim_operation *operation, const cJSON *body,
                                 struct body_answer *words)
 {
-    body_add_word(words, cJSON_GetObjectItemCaseSensitive(body, "revision"));
+    body_add_word(words, body_field(body, "revision"));
     return BODY_ANSWERED;
 }
 
@@ -61,7 +60,7 @@ static uint64_t number_of(const cJSON *item)
 
 uint64_t etcd_number(const cJSON *object, const char *name)
 {
-    return number_of(cJSON_GetObjectItemCaseSensitive(object, name));
+    return number_of(body_field(object, name));
 }
 
 uint64_t etcd_element(const cJSON *array, int index)

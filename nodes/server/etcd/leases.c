@@ -101,7 +101,7 @@ static void note_read(struct etcd_checks *c, struct etcd_lease *lease, uint32_t 
 void etcd_note_leases(struct etcd_checks *c, uint32_t node, const cJSON *body)
 {
     const uint64_t id = etcd_number(body, "lease");
-    const cJSON *ids = cJSON_GetObjectItemCaseSensitive(body, "leases");
+    const cJSON *ids = body_field(body, "leases");
     struct etcd_lease *lease = id ? lease_of(c, node, id) : NULL;
     if (lease) {
         note_lease(c, lease, body);

@@ -124,7 +124,7 @@ static void note_state(struct etcd_checks *c, uint32_t node, const cJSON *row)
 void etcd_note_request(struct etcd_checks *c, uint32_t node, const cJSON *body)
 {
     struct sim_checker *map = c->checkers[0];
-    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(body, "type"));
+    const char *type = body_text(body, "type");
     const uint64_t id = etcd_number(body, "msg_id");
     const uint64_t number = etcd_number(body, "key");
     struct etcd_key *deleted = strcmp(type, "delete_key") == 0 ? key_of(c, number) : NULL;
@@ -174,7 +174,7 @@ void etcd_note_reply(struct etcd_checks *c, uint32_t node, const cJSON *body)
     if (id && revision) {
         judge_revision(c, node, id, revision, cJSON_IsTrue(cJSON_GetObjectItem(body, "wrote")));
     }
-    cJSON_ArrayForEach(row, cJSON_GetObjectItemCaseSensitive(body, "changes"))
+    cJSON_ArrayForEach(row, body_field(body, "changes"))
     {
         etcd_note_change(c, node, etcd_element(row, 0), etcd_element(row, 1), etcd_element(row, 2));
     }
@@ -183,7 +183,7 @@ void etcd_note_reply(struct etcd_checks *c, uint32_t node, const cJSON *body)
     if (key && (revision || etcd_number(body, "code") == DEFINITELY_REFUSED)) {
         key->open_deletes--;
     }
-    cJSON_ArrayForEach(row, cJSON_GetObjectItemCaseSensitive(body, "states"))
+    cJSON_ArrayForEach(row, body_field(body, "states"))
     {
         note_state(c, node, row);
     }

@@ -81,7 +81,7 @@ void etcd_note_watch(struct etcd_checks *c, uint32_t node, const cJSON *body)
     if (!watch) {
         return;
     }
-    const cJSON *events = cJSON_GetObjectItemCaseSensitive(body, "events");
+    const cJSON *events = body_field(body, "events");
     const cJSON *row;
     cJSON_ArrayForEach(row, events)
     {
