@@ -216,9 +216,8 @@ static void narrow(struct search *s, uint32_t certain)
 }
 
 /* Keep the points that were measured. */
-static bool end_early(struct search *s)
+static void end_early(struct inevitable *found)
 {
-    struct inevitable *found = s->found;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < found->point_count; i++) {
         if (found->points[i].branches > 0) {
@@ -228,10 +227,6 @@ static bool end_early(struct search *s)
     found->point_count = kept;
     found->stopped = true;
     found->certain = false;
-    sim_snapshot_release(&s->here);
-    sim_snapshot_release(&s->open);
-    progress_end();
-    return true;
 }
 
 bool inevitable_measure(struct inevitable *inevitable, struct runner *runner,
@@ -241,22 +236,19 @@ bool inevitable_measure(struct inevitable *inevitable, struct runner *runner,
     struct search s = {.found = inevitable, .runner = runner, .request = request};
     place_points(&s);
     measure_points(&s);
-    if (is_stopped(&s)) {
-        return end_early(&s);
-    }
     uint32_t certain = inevitable->point_count;
     while (!s.failed && certain > 0 && is_certain(&inevitable->points[certain - 1])) {
         certain--;
     }
     inevitable->certain = !s.failed && certain < inevitable->point_count;
-    if (inevitable->certain && certain > 0) {
+    if (inevitable->certain && certain > 0 && !is_stopped(&s)) {
         narrow(&s, certain);
     }
     if (is_stopped(&s)) {
-        return end_early(&s);
+        end_early(inevitable);
     }
     progress_end();
     sim_snapshot_release(&s.here);
     sim_snapshot_release(&s.open);
-    return !s.failed;
+    return inevitable->stopped || !s.failed;
 }

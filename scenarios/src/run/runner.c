@@ -28,8 +28,7 @@ bool runner_init_watched(struct runner *runner, const struct sim_plan *plan)
     return made;
 }
 
-/* Before the arena goes. */
-static void close_world(struct runner *runner)
+void runner_forget(struct runner *runner)
 {
     if (runner->world) {
         sim_world_close(runner->world);
@@ -38,14 +37,9 @@ static void close_world(struct runner *runner)
     runner->hung = false;
 }
 
-void runner_forget(struct runner *runner)
-{
-    close_world(runner);
-}
-
 void runner_release(struct runner *runner)
 {
-    close_world(runner);
+    runner_forget(runner);
     sim_arena_free(runner->arena);
     runner->arena = NULL;
 }
@@ -136,7 +130,7 @@ static enum runner_end end_at_limit(struct runner *runner, struct sim_world *wor
 enum runner_end runner_begin(struct runner *runner, const struct sim_plan *plan, uint64_t seed,
                              const struct sim_sink *sink, struct sim_world **world)
 {
-    close_world(runner);
+    runner_forget(runner);
     sim_arena_reset(runner->arena);
     if (sim_world_new(world, runner->arena, plan, seed, sink) != SIM_OK) {
         (void)snprintf(runner->problem, sizeof runner->problem,
