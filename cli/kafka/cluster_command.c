@@ -51,11 +51,6 @@ static char *read_text(const char *file)
     return text;
 }
 
-static bool complain(const struct cluster *c, const char *file)
-{
-    return errors_in(file, c->problem_line, "%s", c->problem);
-}
-
 /* ---- import -------------------------------------------------------------------------------- */
 
 /* For a file that a compose file or a runbook names. Anything but a regular file might never end.
@@ -223,21 +218,17 @@ enum gate { GATE_LOSS, GATE_OUTAGE, GATE_ASSUMPTION, GATE_UNFINISHED, GATES };
 /* Adds the conditions of one --fail-on. */
 static bool read_gates(const char *text, bool gates[GATES])
 {
-    static const char *const names[GATES] = {"loss", "outage", "assumption", "unfinished"};
-    for (const char *at = text; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
-        const size_t length = strcspn(at, ",");
-        size_t i = 0;
-        while (i < GATES && (strncmp(names[i], at, length) != 0 || names[i][length])) {
-            i++;
-        }
-        if (i == GATES) {
-            return errors_add("--fail-on %s: expected loss, outage, assumption or unfinished, or "
-                              "several between commas",
-                              text);
-        }
-        gates[i] = true;
+    static const char *const names[] = {"loss", "outage", "assumption", "unfinished", NULL};
+    char *copy = cluster_format("%s", text), *rest = copy;
+    int gate = 0;
+    while (rest && (gate = sim_name_index(names, strsep(&rest, ","))) >= 0) {
+        gates[gate] = true;
     }
-    return true;
+    free(copy);
+    return gate >= 0 ||
+           errors_add("--fail-on %s: expected loss, outage, assumption or unfinished, or "
+                      "several between commas",
+                      text);
 }
 
 /* A step without effect cannot hide harm, but input that was left out can. */
@@ -320,11 +311,12 @@ static bool plan(struct cluster *c, const char *file, const struct plan_options 
         read_quantity("partition-size", given->partition_size, UNITS_SIZE, "32TiB",
                       &load.usual_bytes) &&
         (!given->log_dirs || read_sizes(c, given->log_dirs, sizes, &load)) &&
-        (text = read_text(file)) && (runbook_read(&runbook, c, text, &files) || complain(c, file));
+        (text = read_text(file)) &&
+        (runbook_read(&runbook, c, text, &files) || cluster_complain(c, file));
     if (good) {
         runbook_find_gaps(&runbook, c, &load, &findings->gaps);
         print_summary(&given_cluster, findings);
-        good = runbook_plan(&runbook, c, &load, all, findings) || complain(c, file);
+        good = runbook_plan(&runbook, c, &load, all, findings) || cluster_complain(c, file);
     }
     runbook_release(&runbook);
     free(sizes);

@@ -30,7 +30,7 @@ bool sets_load(struct cluster *c, struct scenario *scenario, const char *file,
             "expected a scenario, such as `fallacy kafka import` writes%s",
             sets->count > 0 ? "; --set takes a path of that scenario, or a broker setting" : "");
     }
-    return cluster_from_scenario(c, scenario) || errors_in(file, c->problem_line, "%s", c->problem);
+    return cluster_from_scenario(c, scenario) || cluster_complain(c, file);
 }
 
 /* A setting without a path goes to the controller's group, where the import writes all settings. A

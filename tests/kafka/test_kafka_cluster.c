@@ -170,9 +170,8 @@ Test(kafka_cluster, predicts_each_partition_as_a_full_run_leaves_it)
                        draw % 6, draw / 6 % 6, draw / 36 % 6, draw / 36 % 6);
         struct cluster predicted = cluster_fork(&cluster);
         cr_assert(runbook_read(&runbook, &cluster, steps, NULL), "%s", cluster.problem);
-        cr_assert(runbook_rehearse(&runbook, &cluster,
-                                   &(struct runbook_rehearsal){3, compare_step, &predicted}),
-                  "%s", cluster.problem);
+        cr_assert(runbook_rehearse(&runbook, &cluster, 3, compare_step, &predicted), "%s",
+                  cluster.problem);
         free(predicted.partitions);
         release();
     }
@@ -329,8 +328,7 @@ Test(kafka_cluster, producers_find_the_new_leaders_during_a_roll)
 {
     import(THREE, "zk-2.8");
     cr_assert(runbook_read(&runbook, &cluster, "roll all", NULL));
-    cr_expect(runbook_rehearse(&runbook, &cluster,
-                               &(struct runbook_rehearsal){1000, expect_short_outage, NULL}));
+    cr_expect(runbook_rehearse(&runbook, &cluster, 1000, expect_short_outage, NULL));
     release();
 }
 

@@ -24,6 +24,11 @@ bool cluster_fail(struct cluster *c, uint32_t line, const char *format, ...)
     return false;
 }
 
+bool cluster_complain(const struct cluster *c, const char *file)
+{
+    return errors_in(file, c->problem_line, "%s", c->problem);
+}
+
 /* ---- Memory -------------------------------------------------------------------------------- */
 
 static void *or_exit(void *memory)
@@ -252,13 +257,6 @@ void cluster_print_names(const struct cluster *c, const char *title, const bool 
         }
     }
     printf(more > 0 ? " and %u more\n" : "\n", more);
-}
-
-cJSON *cluster_add_item(cJSON *array)
-{
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddItemToArray(array, item);
-    return item;
 }
 
 void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked)

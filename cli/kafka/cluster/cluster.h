@@ -13,6 +13,7 @@
 
 #include "nodes/kafka/common/version.h"
 #include "nodes/kafka/metadata/elect.h"
+#include "reports/story/result_json.h"
 #include "scenarios/src/run/gaps.h"
 #include "scenarios/src/scenario.h"
 #include "scenarios/src/text/properties.h"
@@ -109,6 +110,7 @@ void cluster_release(struct cluster *c);
 /* Set `problem`, with the line unless that is 0, and return false. */
 bool cluster_fail(struct cluster *c, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+bool cluster_complain(const struct cluster *c, const char *file); /* Report it; returns false. */
 /* Zeroed memory, and one more zeroed element of an array. Without memory the program ends. */
 void *cluster_alloc(size_t count, size_t element_bytes);
 void *cluster_append(void *array_pointer, uint32_t *count, size_t element_bytes);
@@ -155,7 +157,6 @@ struct cluster_id_list cluster_list_ids(const struct cluster *c, kafka_set broke
                                         const char *separator);
 /* Print a line with the first few marked partitions, or `all`; nothing if none is marked. */
 void cluster_print_names(const struct cluster *c, const char *title, const bool *marked, bool all);
-cJSON *cluster_add_item(cJSON *array); /* Append an empty object, and return it. */
 /* Add the names of the marked partitions as an array. */
 void cluster_add_names(cJSON *object, const char *key, const struct cluster *c, const bool *marked);
 

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "sim/base/sort.h"
 #include "sim/base/text.h"
 
 #define PAIRS_SHOWN 10
@@ -98,10 +99,8 @@ static int worst_first(const void *left, const void *right)
 {
     const struct loss *a = left;
     const struct loss *b = right;
-    if (cluster_harm_rank(a->harm) != cluster_harm_rank(b->harm)) {
-        return cluster_harm_rank(a->harm) > cluster_harm_rank(b->harm) ? -1 : 1;
-    }
-    return (a->brokers > b->brokers) - (a->brokers < b->brokers);
+    const int order = sim_compare(cluster_harm_rank(b->harm), cluster_harm_rank(a->harm));
+    return order ? order : sim_compare(a->brokers, b->brokers);
 }
 
 /* Releases the losses. */
@@ -137,7 +136,7 @@ static void add_losses(cJSON *json, const char *key, const struct cluster *c, st
     for (uint32_t n = 0; n < losses.count; n++) {
         const struct loss *loss = &losses.list[n];
         struct cluster after = cluster_fork(c);
-        cJSON *item = cluster_add_item(list);
+        cJSON *item = result_json_row(list);
         (void)cluster_apply(&after, CLUSTER_LOSE, loss->brokers);
         cJSON_AddStringToObject(item, "name", loss->name);
         cJSON *ids = cJSON_AddArrayToObject(item, "brokers");

@@ -11,15 +11,10 @@
 #define STAND_IN "example"
 #define ONE_CLUSTER "pass inputs that describe one cluster at one time"
 
-static bool complain(const struct cluster *c, const char *file, uint32_t line)
-{
-    return errors_in(file, line, "%s", c->problem);
-}
-
 static bool read_text(struct cluster *c, struct survey_text input,
                       bool (*read)(struct cluster *, const char *))
 {
-    return !input.file || read(c, input.text) || complain(c, input.file, c->problem_line);
+    return !input.file || read(c, input.text) || cluster_complain(c, input.file);
 }
 
 static bool read_listing(const struct survey *s, struct cluster *c)
@@ -27,8 +22,7 @@ static bool read_listing(const struct survey *s, struct cluster *c)
     if (s->listing.text || !s->listing.file) {
         return read_text(c, s->listing, cluster_read_topics);
     }
-    return cluster_take_rows(c, s->rows, s->row_count) ||
-           complain(c, s->listing.file, c->problem_line);
+    return cluster_take_rows(c, s->rows, s->row_count) || cluster_complain(c, s->listing.file);
 }
 
 /* ---- Brokers ------------------------------------------------------------------------------- */
@@ -53,7 +47,7 @@ static bool add_broker(const struct survey *s, struct cluster *c, int32_t id,
     if (c->brokers[0].zone[0]) {
         return errors_in(at.file, at.line, "broker %d is missing in %s", id, s->racks.file);
     }
-    return cluster_add_broker(c, 0, id) || complain(c, at.file, at.line);
+    return cluster_add_broker(c, at.line, id) || cluster_complain(c, at.file);
 }
 
 /* The voters of servers that are brokers and controllers are taken to be such servers, too. */
@@ -284,18 +278,17 @@ static bool add_config(struct survey *s, struct cluster *c, struct cluster_topic
                          "%s of topic %s is %.*s in another place; " ONE_CLUSTER, pair->key,
                          topic->name, (int)length, old);
     }
-    if (old || cluster_add_config(c, 0, topic, text)) {
+    if (old || cluster_add_config(c, pair->at.line, topic, text)) {
         return true;
     }
     return strpbrk(value, "${") ? survey_refuse(pair, "a value that this config allows")
-                                : complain(c, pair->at.file, pair->at.line);
+                                : cluster_complain(c, pair->at.file);
 }
 
 static bool take_topic(struct survey *s, struct cluster *c, const struct survey_topic *t)
 {
-    static const char letters[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-    if (!*t->name || t->name[strspn(t->name, letters)] || strlen(t->name) >= KAFKA_TOPIC_NAME) {
+    if (!*t->name || t->name[strspn(t->name, VARIABLE_LETTERS ".-")] ||
+        strlen(t->name) >= KAFKA_TOPIC_NAME) {
         return survey_refuse(&(struct survey_pair){"the topic's name", t->name, t->at},
                              "up to 249 letters, digits, '.', '_' and '-'");
     }

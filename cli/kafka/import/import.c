@@ -101,7 +101,7 @@ static cJSON *zones_of_voters(const struct cluster *c, const char *voters)
 static cJSON *add_group(cJSON *root, const char *kind, const char *name, uint32_t count,
                         cJSON *zones)
 {
-    cJSON *node = cluster_add_item(cJSON_GetObjectItem(root, "nodes"));
+    cJSON *node = result_json_row(cJSON_GetObjectItem(root, "nodes"));
     cJSON_AddStringToObject(node, "kind", kind);
     cJSON_AddStringToObject(node, "name", name);
     cJSON_AddNumberToObject(node, "count", count);

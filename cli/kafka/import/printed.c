@@ -180,11 +180,10 @@ static bool read_list(struct section *e, char *list)
     while (good && list && strchr(list, '=')) {
         const char *key = survey_trim(strsep(&list, "="));
         char *value = list;
-        char *next = strchr(value, '=');
-        list = next ? memrchr(value, ',', (size_t)(next - value)) : NULL;
-        while (next && !list) { /* The value has a '=' itself. */
-            next = strchr(next + 1, '=');
-            list = next ? memrchr(value, ',', (size_t)(next - value)) : NULL;
+        list = NULL;
+        /* The value may have a '=' itself. */
+        for (char *next = strchr(value, '='); next && !list; next = strchr(next + 1, '=')) {
+            list = memrchr(value, ',', (size_t)(next - value));
         }
         if (list) {
             *list++ = '\0';

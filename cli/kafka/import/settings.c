@@ -9,6 +9,7 @@
 #include "nodes/kafka/config/keys.h"
 #include "reports/base/errors.h"
 #include "scenarios/src/values/suggest.h"
+#include "sim/base/sort.h"
 
 #define ROLES "process.roles"
 #define VOTERS "controller.quorum.voters"
@@ -101,24 +102,21 @@ static const char *roles_of(struct survey *s, const struct survey_pair *pair)
 /* "3@c:9093,1@a:9093" becomes "1,3". */
 static const char *voters_of(struct survey *s, const struct survey_pair *pair)
 {
-    int32_t ids[SURVEY_SERVERS_MAX];
+    uint64_t ids[SURVEY_SERVERS_MAX];
     uint32_t count = 0;
     char *rest = survey_print(s, "%s", pair->value + (*pair->value == '['));
     for (char *item; (item = strsep(&rest, ",")) && *(item = survey_trim(item));) {
         item[strcspn(item, "@]")] = '\0';
         const int32_t id = survey_number(item);
-        uint32_t place = count++;
-        if (id < 0 || place == SURVEY_SERVERS_MAX) {
+        if (id < 0 || count == SURVEY_SERVERS_MAX) {
             return refused(pair, "a list such as 1@host:9093,2@host:9093");
         }
-        for (; place > 0 && ids[place - 1] > id; place--) {
-            ids[place] = ids[place - 1];
-        }
-        ids[place] = id;
+        ids[count++] = (uint64_t)id;
     }
+    sim_sort(ids, count, sizeof *ids, sim_compare_words);
     const char *list = "";
     for (uint32_t i = 0; i < count; i++) {
-        list = survey_print(s, "%s%s%d", list, i ? "," : "", ids[i]);
+        list = survey_print(s, "%s%s%" PRIu64, list, i ? "," : "", ids[i]);
     }
     return list;
 }

@@ -24,9 +24,7 @@ enum image variables_image(const char *name, uint32_t *release)
     char word[40];
     (void)snprintf(word, sizeof word, "%.*s", (int)length, base);
     *release = 0;
-    if (suggest_is_listed((const char *const[]){"cp-kafka", "cp-server", "cp-enterprise-kafka",
-                                                "confluent-local", NULL},
-                          word)) {
+    if (IS_ONE_OF(word, "cp-kafka", "cp-server", "cp-enterprise-kafka", "confluent-local")) {
         *release = control_plane_release(tag, true);
         return strcmp(word, "confluent-local") == 0 ? IMAGE_CONFLUENT_LOCAL : IMAGE_OTHER_KAFKA;
     }
@@ -237,13 +235,6 @@ static bool create_topics(struct survey *s, const struct survey_pair *variable,
     return true;
 }
 
-static void note_unread(struct survey *s, const char *name, const char *key, const char *right)
-{
-    survey_note(&s->foreign, survey_is_key(key)
-                                 ? survey_print(s, "%s (this image reads %s)", name, right)
-                                 : name);
-}
-
 /* Bitnami's aliases come last, because they replace the variables with CFG_. */
 static void convert(struct survey *s, const struct survey_pairs *variables, bool bitnami,
                     struct survey_pairs *settings)
@@ -260,8 +251,9 @@ static void convert(struct survey *s, const struct survey_pairs *variables, bool
         if (bitnami && !has_cfg && bitnami_alias(key)) {
             survey_add_pair(settings, bitnami_alias(key), v->value, v->at);
         } else if (bitnami != has_cfg) {
-            note_unread(s, v->key, key,
-                        survey_print(s, "%s%s", has_cfg ? PREFIX : BITNAMI_PREFIX, name));
+            const char *hint = survey_print(s, "%s (this image reads %s%s)", v->key,
+                                            has_cfg ? PREFIX : BITNAMI_PREFIX, name);
+            survey_note(&s->foreign, survey_is_key(key) ? hint : v->key);
         } else if (!survey_is_key(key) && !properties_may_print(key)) {
             survey_note(&s->foreign, v->key);
         } else if (*v->value || (!bitnami && survey_is_key(key))) {

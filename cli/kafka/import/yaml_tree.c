@@ -122,8 +122,8 @@ static cJSON *read_alias(struct reader *r, uint32_t depth)
 static cJSON *read_scalar(struct reader *r)
 {
     const char *text = (const char *)r->event.data.scalar.value;
-    const bool is_null = r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
-                         (!*text || strcmp(text, "~") == 0 || strcmp(text, "null") == 0);
+    const bool is_null =
+        r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE && IS_ONE_OF(text, "", "~", "null");
     r->bytes += r->event.data.scalar.length;
     return made(is_null ? cJSON_CreateNull() : cJSON_CreateString(text));
 }
@@ -248,9 +248,7 @@ const cJSON *yaml_tree_read(struct survey *s, const char *file, const char *text
 {
     struct reader *r = cluster_alloc(1, sizeof *r);
     cJSON *documents = cJSON_CreateArray();
-    r->survey = s;
-    r->file = file;
-    r->text = text;
+    *r = (struct reader){.survey = s, .file = file, .text = text};
     s->trees = s->trees ? s->trees : cJSON_CreateArray();
     bool good = (cJSON_AddItemToArray(s->trees, documents) && yaml_parser_initialize(&r->parser)) ||
                 errors_no_memory();

@@ -11,9 +11,8 @@
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 
-#define NOTE(change, ...) sim_append((change)->notes, sizeof(change)->notes, __VA_ARGS__)
-#define ASSUME(change, ...)                                                                        \
-    sim_append((change)->assumptions, sizeof(change)->assumptions, __VA_ARGS__)
+#define NOTE(change, ...) SIM_APPEND((change)->notes, __VA_ARGS__)
+#define ASSUME(change, ...) SIM_APPEND((change)->assumptions, __VA_ARGS__)
 #define PAIRS_MAX 8
 #define DYNAMIC_SINCE 101 /* KIP-226 */
 #define ELR_SINCE 400

@@ -14,6 +14,8 @@
 
 #include <stdlib.h>
 
+#include "sim/base/text.h"
+
 struct direction { /* Of one broker. */
     uint64_t bytes;
     uint32_t throttled_streams; /* A stream is the new records of one partition. */
@@ -204,13 +206,13 @@ static void print_duration(const struct change_cost *cost, const struct cluster 
 
 void change_cost_print(const struct change_cost *cost, const struct cluster *c, bool all)
 {
-    printf("    copies %u replica%s with %s", cost->replica_count,
-           cost->replica_count == 1 ? "" : "s", size_words(cost->bytes).text);
+    printf("    copies %u replica%s with %s", cost->replica_count, SIM_PLURAL(cost->replica_count),
+           size_words(cost->bytes).text);
     if (cost->bytes_between_zones > 0) {
         printf(", %s of it between zones", size_words(cost->bytes_between_zones).text);
     }
     printf(", and changes the leader of %u partition%s\n", cost->leader_count,
-           cost->leader_count == 1 ? "" : "s");
+           SIM_PLURAL(cost->leader_count));
     if (cost->bytes > 0) {
         print_duration(cost, c);
         const char *separator = "    needs free disk: ";
@@ -238,7 +240,8 @@ static cJSON *reassignment_json(const struct change *change, const struct cluste
     for (uint32_t n = 0; n < change->move_count; n++) {
         const struct change_move *m = &change->moves[n];
         const struct cluster_partition *p = &c->partitions[m->partition];
-        cJSON *item = cluster_add_item(list);
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddItemToArray(list, item);
         cJSON_AddStringToObject(item, "topic", c->topics[p->info.topic].name);
         cJSON_AddNumberToObject(item, "partition", p->number);
         cJSON *ids = cJSON_AddArrayToObject(item, "replicas");

@@ -6,6 +6,7 @@
 
 #include "cli/kafka/import/survey.h"
 #include "scenarios/src/values/units.h"
+#include "sim/base/text.h"
 
 struct kafka_assignment change_target(const struct kafka_partition_info *p)
 {
@@ -75,9 +76,8 @@ bool change_read_add(struct change_reader *r, char *words, struct runbook_step *
     for (uint32_t i = 0; good && i < count; i++) {
         good = add_broker(r, ids[i], rack, step);
     }
-    char *notes = step->change->notes;
-    (void)snprintf(notes + strlen(notes), sizeof step->change->notes - strlen(notes),
-                   "a new broker stays empty until `drain` or `reassign` gives it replicas\n");
+    SIM_APPEND(step->change->notes,
+               "a new broker stays empty until `drain` or `reassign` gives it replicas\n");
     return good;
 }
 
@@ -219,11 +219,11 @@ bool change_read_drain(struct change_reader *r, char *words, struct runbook_step
     r->drained |= named.brokers;
     const bool good = plan_drain(r, named.brokers, change) && check_room(r, change);
     change->no_effect = change->move_count ? NULL : "these brokers have no replicas";
-    (void)snprintf(change->notes, sizeof change->notes, "%s%s",
-                   change->move_count ? "" : "changes nothing: these brokers have no replicas\n",
-                   named.brokers & r->state.voters
-                       ? "a drained broker is still a controller, and counts for their majority\n"
-                       : "");
+    SIM_APPEND(change->notes, "%s%s",
+               change->move_count ? "" : "changes nothing: these brokers have no replicas\n",
+               named.brokers & r->state.voters
+                   ? "a drained broker is still a controller, and counts for their majority\n"
+                   : "");
     return good;
 }
 

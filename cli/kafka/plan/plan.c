@@ -222,7 +222,7 @@ static void add_step(const struct report *r, const struct runbook_step *step,
                      const struct runbook_result *result, bool no_quorum)
 {
     const struct cluster *c = &r->state;
-    cJSON *item = cluster_add_item(cJSON_GetObjectItem(r->findings->json, "steps"));
+    cJSON *item = result_json_row(cJSON_GetObjectItem(r->findings->json, "steps"));
     cJSON_AddStringToObject(item, "step", step->text);
     cluster_add_names(item, "no_leader", c, result->offline);
     cluster_add_names(item, "no_writes", c, result->refusing);
@@ -284,17 +284,15 @@ static void print_step(void *context, const struct runbook_step *step,
     (void)fflush(stdout);
 }
 
-static bool print_table(const struct runbook *runbook, struct cluster *c,
-                        const struct runbook_rehearsal *rehearsal)
+static bool print_table(const struct runbook *runbook, struct cluster *c, struct report *r)
 {
-    struct report *r = rehearsal->context;
     r->state = cluster_fork(c);
     r->gone = cluster_alloc(c->partition_count, sizeof *r->gone);
     if (!r->findings->json) {
         printf("%-28s%10s %10s %13s %9s\n", "step", "no leader", "no writes", "records lost",
                "outage");
     }
-    const bool good = runbook_rehearse(runbook, c, rehearsal);
+    const bool good = runbook_rehearse(runbook, c, r->load->rate, print_step, r);
     free(r->state.partitions);
     free(r->gone);
     change_cost_release(&r->cost);
@@ -304,17 +302,15 @@ static bool print_table(const struct runbook *runbook, struct cluster *c,
 bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct runbook_load *load,
                   bool all, struct cluster_findings *findings)
 {
-    const uint64_t rate = load->rate;
     struct report report = {.findings = findings, .load = load, .all = all};
-    const struct runbook_rehearsal rehearsal = {rate, print_step, &report};
     if (findings->json) {
         cJSON_AddArrayToObject(findings->json, "steps");
-        return print_table(runbook, c, &rehearsal);
+        return print_table(runbook, c, &report);
     }
     const uint64_t given = runbook_harm(runbook, c);
     printf("The load is %" PRIu64
            " records a second with acks=all, from a minute before the first step on.\n",
-           rate);
+           load->rate);
     printf("The results come from one run, with seed %" PRIu64 "; --set seed=N gives another.\n",
            c->scenario->plan.seed);
     printf("Each row counts the partitions that have no leader, or refuse writes, when its step is "
@@ -322,7 +318,7 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
            "Its outage is the longest time that a record waited to be written.\n");
     print_stopped(c, all);
     printf("\n");
-    if (!print_table(runbook, c, &rehearsal)) {
+    if (!print_table(runbook, c, &report)) {
         return false;
     }
     struct cluster_findings of_other_orders = {0};
@@ -348,7 +344,7 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
     if (least == 0) {
         printf("\nThis order avoids the harm%s:\n",
                findings->gaps.count ? ", apart from what was not tested" : "");
-        return print_table(&reordered, c, &rehearsal);
+        return print_table(&reordered, c, &report);
     }
     printf(exhaustive
                ? "\nNo order of these steps avoids the harm.\n"
@@ -359,12 +355,12 @@ bool runbook_plan(const struct runbook *runbook, struct cluster *c, const struct
         (void)runbook_reorder(&replacing, c);
         if (runbook_harm(&replacing, c) < least) {
             printf("It helps to replace each broker before the next is destroyed:\n");
-            return print_table(&replacing, c, &rehearsal);
+            return print_table(&replacing, c, &report);
         }
     }
     if (least < given) {
         printf("This order does less harm:\n");
-        return print_table(&reordered, c, &rehearsal);
+        return print_table(&reordered, c, &report);
     }
     return true;
 }

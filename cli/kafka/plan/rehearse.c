@@ -6,6 +6,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/common/observation.h"
 #include "scenarios/src/run/runner.h"
+#include "sim/base/sort.h"
 
 struct acked { /* A batch. */
     uint32_t partition;
@@ -71,8 +72,7 @@ static void observed(void *context, uint32_t node, const void *observation)
         return;
     }
     const uint64_t in_step_ns = sim_world_now_ns(w->world) - w->step_ns;
-    const uint64_t waited_ns = o->waited_ns < in_step_ns ? o->waited_ns : in_step_ns;
-    w->result.outage_ns = waited_ns > w->result.outage_ns ? waited_ns : w->result.outage_ns;
+    w->result.outage_ns = sim_max(w->result.outage_ns, sim_min(o->waited_ns, in_step_ns));
     note_logs(w, o->partition);
     const struct kafka_replica *leader = w->partitions[o->partition].leader;
     const int32_t epoch =
@@ -159,7 +159,7 @@ static void begin_step(struct watch *w, uint64_t now_ns)
 }
 
 static bool run_phases(struct watch *w, struct runner *runner, const struct runbook *runbook,
-                       const struct runbook_rehearsal *rehearsal)
+                       uint64_t rate, runbook_step_fn step_done, void *context)
 {
     if (runner_go(runner, w->world, STAGE_WARM_UP_NS) != RUNNER_UNTIL) {
         return false;
@@ -179,20 +179,20 @@ static bool run_phases(struct watch *w, struct runner *runner, const struct runb
         }
         inspect(w, phase);
         if (i + 1 == w->stage.phase_count || phase[1].step != phase->step) {
-            w->result.lost = sim_muldiv64(w->result.lost, rehearsal->rate, w->stage.rate);
+            w->result.lost = sim_muldiv64(w->result.lost, rate, w->stage.rate);
             w->result.outage_ns =
                 w->carried_ns +
                 (w->result.outage_lasts ? phase->end_ns - w->step_ns : w->result.outage_ns);
             w->carried_ns = w->result.outage_lasts ? w->result.outage_ns : 0;
-            rehearsal->step_done(rehearsal->context, &runbook->steps[phase->step], &w->result);
+            step_done(context, &runbook->steps[phase->step], &w->result);
             begin_step(w, phase->end_ns);
         }
     }
     return true;
 }
 
-bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
-                      const struct runbook_rehearsal *rehearsal)
+bool runbook_rehearse(const struct runbook *runbook, struct cluster *c, uint64_t rate,
+                      runbook_step_fn step_done, void *context)
 {
     struct watch w = {.cluster = c,
                       .predicted = cluster_fork(c),
@@ -200,11 +200,11 @@ bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
     const struct sim_sink sink = {.context = &w, .observed = observed};
     const struct sim_plan *plan = &w.stage.scenario.plan;
     struct runner runner = {0};
-    bool good = stage_init(&w.stage, runbook, c, rehearsal->rate);
+    bool good = stage_init(&w.stage, runbook, c, rate);
     if (good &&
         !(runner_init(&runner, plan) &&
           runner_begin(&runner, plan, c->scenario->plan.seed, &sink, &w.world) == RUNNER_UNTIL &&
-          run_phases(&w, &runner, runbook, rehearsal))) {
+          run_phases(&w, &runner, runbook, rate, step_done, context))) {
         good = cluster_fail(c, 0, "the simulation ended early: %s",
                             *runner.problem ? runner.problem
                                             : "a node failed, or there are too many events");

@@ -5,6 +5,7 @@
 
 #include "cli/kafka/import/survey.h"
 #include "nodes/kafka/metadata/placement.h"
+#include "sim/base/sort.h"
 
 #define BLANKS RUNBOOK_BLANKS
 #define WORK_MAX 100000000 /* Of a search, in visits of a partition: a few seconds. */
@@ -115,20 +116,6 @@ bool change_read_brokers(struct change_reader *r, char *words, struct runbook_st
     return step->brokers || cluster_fail(c, line, "expected broker ids, `zone NAME` or `all`");
 }
 
-static bool may_replace(struct cluster *c, uint32_t line, const struct runbook *before,
-                        kafka_set brokers)
-{
-    kafka_set destroyed = 0;
-    for (const struct runbook_step *s = before->steps; s < before->steps + before->count; s++) {
-        destroyed |= s->action == CLUSTER_DESTROY ? s->brokers : 0;
-        destroyed &= s->action == CLUSTER_REPLACE ? ~s->brokers : UINT64_MAX;
-    }
-    return !(brokers & ~destroyed) ||
-           cluster_fail(c, line,
-                        "broker %d still has its disk: `destroy` it first, or let it `return`",
-                        c->brokers[__builtin_ctzll(brokers & ~destroyed)].id);
-}
-
 static bool read_action(struct change_reader *r, const char *verb, char *words,
                         struct runbook_step *step)
 {
@@ -150,9 +137,14 @@ static bool read_action(struct change_reader *r, const char *verb, char *words,
                                 (int)strcspn(verb, "=:"), verb);
         }
     }
-    return change_read_brokers(r, words, step) &&
-           (step->action != CLUSTER_REPLACE ||
-            may_replace(r->cluster, r->line, r->runbook, step->brokers));
+    if (!change_read_brokers(r, words, step)) {
+        return false;
+    }
+    const kafka_set intact = step->brokers & ~r->state.destroyed;
+    return step->action != CLUSTER_REPLACE || !intact ||
+           cluster_fail(r->cluster, r->line,
+                        "broker %d still has its disk: `destroy` it first, or let it `return`",
+                        r->cluster->brokers[__builtin_ctzll(intact)].id);
 }
 
 static bool read_step(struct cluster *c, uint32_t line, char *text, void *context)
@@ -221,18 +213,12 @@ void runbook_release(struct runbook *runbook)
 
 /* ---- Better orders ------------------------------------------------------------------------- */
 
-static uint64_t take_step(struct cluster *c, const struct runbook_step *step)
-{
-    return cluster_harm_rank(runbook_apply(c, step));
-}
-
 uint64_t runbook_harm(const struct runbook *runbook, const struct cluster *c)
 {
     struct cluster state = cluster_fork(c);
     uint64_t worst = 0;
     for (uint32_t i = 0; i < runbook->count; i++) {
-        const uint64_t harm = take_step(&state, &runbook->steps[i]);
-        worst = harm > worst ? harm : worst;
+        worst = sim_max(worst, cluster_harm_rank(runbook_apply(&state, &runbook->steps[i])));
     }
     free(state.partitions);
     return worst;
@@ -306,7 +292,8 @@ static bool extend(struct search *s, const struct cluster *c, uint32_t depth)
                        (kafka_set_size(step->brokers) + (step->change != NULL));
             s->done[i] = true;
             s->order.steps[depth] = *step;
-            found = take_step(&next, step) < s->bound && extend(s, &next, depth + 1);
+            found = cluster_harm_rank(runbook_apply(&next, step)) < s->bound &&
+                    extend(s, &next, depth + 1);
             s->done[i] = false;
             free(next.partitions);
         }
@@ -322,7 +309,7 @@ bool runbook_reorder(struct runbook *runbook, const struct cluster *c)
     struct cluster end = cluster_fork(c);
     for (uint32_t i = 0; i < given.count; i++) {
         s->rolled[i] = given.steps[i].brokers & ~end.down;
-        (void)take_step(&end, &given.steps[i]);
+        (void)runbook_apply(&end, &given.steps[i]);
     }
     free(end.partitions);
     s->given = &given;

@@ -69,16 +69,13 @@ struct runbook_result { /* Of a step. The lists are by partition, and borrowed f
     bool outage_lasts;  /* A partition that the runbook has made worse has not recovered. */
 };
 
-struct runbook_rehearsal {
-    uint64_t rate; /* Records a second, spread evenly over all partitions, with acks=all. */
-    void (*step_done)(void *context, const struct runbook_step *step,
-                      const struct runbook_result *result);
-    void *context;
-};
+typedef void (*runbook_step_fn)(void *context, const struct runbook_step *step,
+                                const struct runbook_result *result);
 
-/* Simulate the runbook on the servers of the cluster's scenario. False with c->problem set. */
-bool runbook_rehearse(const struct runbook *runbook, struct cluster *c,
-                      const struct runbook_rehearsal *rehearsal);
+/* Simulate the runbook on the servers of the cluster's scenario, with the `rate` of a
+ * runbook_load. False with c->problem set. */
+bool runbook_rehearse(const struct runbook *runbook, struct cluster *c, uint64_t rate,
+                      runbook_step_fn step_done, void *context);
 
 /* ---- plan.c -------------------------------------------------------------------------------- */
 

@@ -44,7 +44,7 @@ static cJSON *duration(uint64_t ns)
 
 static cJSON *add_fault_at(struct builder *b, uint64_t at_ns)
 {
-    cJSON *fault = cluster_add_item(b->faults);
+    cJSON *fault = result_json_row(b->faults);
     put(fault, "at", duration(at_ns));
     return fault;
 }

@@ -4,6 +4,7 @@
 #include "cli/kafka/verify/tally.h"
 #include "nodes/kafka/config/review.h"
 #include "nodes/kafka/metadata/topics.h"
+#include "sim/base/sort.h"
 #include "sim/consistency/base/scratch.h"
 
 #define TIME_BITS 54
@@ -14,7 +15,7 @@
 enum fate { WAITS, ACKED, SENT, FAILED };
 
 struct record {
-    uint64_t value;
+    uint64_t value; /* First, for sim_compare_words(). */
     int64_t offset;
     const struct kafka_topic *topic;
     uint32_t partition; /* Once its producer has told it; else SIM_NOBODY. */
@@ -90,18 +91,12 @@ static uint32_t partition_of(const struct verify_tally *t, const struct event *e
                                                         : SIM_NOBODY;
 }
 
-static int by_value(const void *value, const void *record)
-{
-    const uint64_t a = *(const uint64_t *)value, b = ((const struct record *)record)->value;
-    return (a > b) - (a < b);
-}
-
 static struct record *record_of(const struct verify_tally *t, uint64_t value)
 {
     const uint64_t node = value >> TIME_BITS;
     return node < t->v->plan->node_count && t->nodes[node].count > 0
                ? bsearch(&value, t->nodes[node].records, t->nodes[node].count,
-                         sizeof(struct record), by_value)
+                         sizeof(struct record), sim_compare_words)
                : NULL;
 }
 
@@ -218,8 +213,7 @@ static void take_poll(struct verify_tally *t, const struct event *e)
     const uint32_t partition = partition_of(t, e);
     if (partition != SIM_NOBODY) {
         struct share *s = &t->groups[e->group].shares[partition];
-        const uint64_t sent_ns = number_of(e, 3) & TIME_MASK;
-        const uint64_t since_ns = sent_ns > s->read_ns ? sent_ns : s->read_ns;
+        const uint64_t since_ns = sim_max(number_of(e, 3) & TIME_MASK, s->read_ns);
         raise_figure(t, e->group, VERIFY_READ_GAP,
                      s->read_ns && since_ns < e->now_ns ? e->now_ns - since_ns : 0);
         s->read_ns = e->now_ns;

@@ -78,7 +78,7 @@ static void name_folder(struct verify *v, const struct stat *java)
 
 static cJSON *add_group(cJSON *nodes, const char *name, const char *product, const char *version)
 {
-    cJSON *group = cluster_add_item(nodes);
+    cJSON *group = result_json_row(nodes);
     char path[PATH_MAX + 32];
     (void)snprintf(path, sizeof path, "%s/%s", cache_products_folder(), product);
     (void)cJSON_AddStringToObject(group, "kind", "server");

@@ -7,6 +7,8 @@
 #include "nodes/kafka/config/review.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
+#include "sim/base/sort.h"
+#include "sim/base/text.h"
 
 struct sample {        /* The runs that have measured a figure. */
     uint64_t *by_seed; /* With SIM_UNMEASURED for the others. */
@@ -28,18 +30,11 @@ bool verify_agrees(bool is_time, uint64_t model, const uint64_t *real, size_t co
 {
     if (is_time) { /* Within 20 % or 1 s of the range. */
         const uint64_t low = real[0], high = real[count - 1];
-        return model + (low / 5 > SIM_S ? low / 5 : SIM_S) >= low &&
-               model <= high + (high / 5 > SIM_S ? high / 5 : SIM_S);
+        return model + sim_max(low / 5, SIM_S) >= low && model <= high + sim_max(high / 5, SIM_S);
     }
     /* Within a factor of 2 of the middle half, where none is never half of some. */
     return model >= real[count / 4] / 2 && (model > 0 || real[count / 4] == 0) &&
            model <= 2 * real[count - 1 - count / 4];
-}
-
-static int ascending(const void *a, const void *b)
-{
-    return (*(const uint64_t *)a > *(const uint64_t *)b) -
-           (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
 static struct sample sample_of(const struct verify_runs *runs, uint32_t group, uint32_t figure)
@@ -51,7 +46,7 @@ static struct sample sample_of(const struct verify_runs *runs, uint32_t group, u
         s.by_seed[i] = s.sorted[i] = runs->runs[i].figures[group][figure];
         s.count += s.by_seed[i] != SIM_UNMEASURED;
     }
-    qsort(s.sorted, runs->count, sizeof *s.sorted, ascending);
+    qsort(s.sorted, runs->count, sizeof *s.sorted, sim_compare_words);
     if (s.count > 0) {
         s.median = (s.sorted[(s.count - 1) / 2] + s.sorted[s.count / 2]) / 2;
     }
@@ -72,11 +67,11 @@ static void print_sample(const struct sample *s, bool is_time)
 {
     char text[128] = "unmeasured", median[32], low[32], high[32];
     if (s->count > 0) {
-        const int used = snprintf(text, sizeof text, "%s%s", value_text(s->median, is_time, median),
-                                  is_time ? " s" : "");
+        (void)snprintf(text, sizeof text, "%s%s", value_text(s->median, is_time, median),
+                       is_time ? " s" : "");
         if (strcmp(value_text(s->sorted[0], is_time, low),
                    value_text(s->sorted[s->count - 1], is_time, high)) != 0) {
-            (void)snprintf(text + used, sizeof text - (size_t)used, " (%s..%s)", low, high);
+            SIM_APPEND(text, " (%s..%s)", low, high);
         }
     }
     printf("  %-24s", text);
@@ -127,7 +122,7 @@ static void compare_figure(struct comparison *c, uint32_t group, uint32_t figure
         c->within_spread |= !agrees && model.count > 0 && real.median >= model.sorted[0] &&
                             real.median <= model.sorted[model.count - 1];
         if (c->rows) {
-            cJSON *row = cluster_add_item(c->rows);
+            cJSON *row = result_json_row(c->rows);
             result_json_text(row, "name", name);
             result_json_text(row, "unit", info->is_time ? "ns" : "count");
             add_sample(row, "model", &model);
@@ -180,7 +175,7 @@ static void compare_errors(struct comparison *c)
         const bool agrees = (2 * model > c->model->count) == (2 * real > c->real->count);
         c->within_spread |= !agrees && model > 0 && model < c->model->count;
         if (c->rows) {
-            cJSON *row = cluster_add_item(c->rows);
+            cJSON *row = result_json_row(c->rows);
             result_json_text(row, "name", all.errors[e]);
             result_json_u64(row, "model_runs", model);
             result_json_u64(row, "kafka_runs", real);
@@ -279,7 +274,7 @@ static void print_head(const struct comparison *c, const struct scenario *scenar
     }
     (void)snprintf(model, sizeof model, "model, %zu seeds", c->model->count);
     (void)snprintf(real, sizeof real, "Kafka, %zu seed%s", c->real->count,
-                   c->real->count == 1 ? "" : "s");
+                   SIM_PLURAL(c->real->count));
     printf("\n  %-34s  %-24s  %s\n", "median (range)", model, real);
 }
 
@@ -326,8 +321,7 @@ int verify_report(const struct verify *v, const struct scenario *scenario,
         result_json_text(object, "scenario", scenario->file);
         result_json_text(object, "kafka", v->version);
         result_json_text(object, "librdkafka", v->librdkafka);
-        result_json_text(object, "without_effect",
-                         scenario->without_effect ? scenario->without_effect : "");
+        result_json_text(object, "without_effect", scenario->without_effect);
         result_json_seed(object, "first_seed", real->first_seed);
         result_json_u64(object, "model_runs", model->count);
         result_json_u64(object, "kafka_runs", real->count);
