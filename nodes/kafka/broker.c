@@ -141,12 +141,7 @@ void kafka_tell_broker(struct kafka_broker *b, struct sim_env *env, uint32_t nod
         kafka_send(env, node, message, out);
         return;
     }
-    const struct sim_event event = {.kind = SIM_EVENT_MESSAGE,
-                                    .protocol = &kafka_protocol,
-                                    .message_kind = message,
-                                    .from = node,
-                                    .data = out->bytes,
-                                    .size_bytes = out->size};
+    const struct sim_event event = kafka_message_event(node, message, out->bytes, out->size);
     message_came(b, env, &event);
 }
 

@@ -58,18 +58,12 @@ void kafka_controller_write(struct kafka_controller *c, struct sim_env *env,
     }
 }
 
-static void send(struct sim_env *env, uint32_t node, uint32_t message, const uint8_t *bytes,
-                 uint32_t size_bytes)
-{
-    sim_send_as(env, node, &kafka_protocol, message, bytes, size_bytes);
-}
-
 void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, uint32_t node,
                              uint32_t message, const struct kafka_out *out)
 {
     assert(!out->full);
     if (!c->in_zookeeper && (c->quorum.hw >= c->quorum.log.end || !c->active)) {
-        send(env, node, message, out->bytes, out->size);
+        sim_send_as(env, node, &kafka_protocol, message, out->bytes, out->size);
         return;
     }
     if (!node_grow(env, &c->deferred, &c->deferred_capacity, c->deferred_count,
@@ -95,7 +89,7 @@ static void settle_answers(struct kafka_controller *c, struct sim_env *env)
             continue;
         }
         if (c->active) {
-            send(env, d->node, d->message, d->bytes, d->size_bytes);
+            sim_send_as(env, d->node, &kafka_protocol, d->message, d->bytes, d->size_bytes);
         }
         sim_release(env, d->bytes);
     }

@@ -26,8 +26,8 @@
 void kafka_greet(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
     struct node_in in = node_in(event->data, event->size_bytes);
-    uint8_t number[4];
-    sim_put32(number, (uint32_t)kafka_take32(&in));
+    struct kafka_out out = KAFKA_OUT(4);
+    kafka_put32(&out, kafka_take32(&in));
     const int32_t serial = kafka_take32(&in);
     if (!b->zk && !b->listens) {
         sim_close(env, event->from);
@@ -36,8 +36,7 @@ void kafka_greet(struct kafka_broker *b, struct sim_env *env, const struct sim_e
     if (serial != 0) {
         kafka_requests_closed(b, env, event->from, serial);
     }
-    sim_send_as(env, event->from, &kafka_protocol, KAFKA_API_VERSIONS_RESPONSE, number,
-                sizeof number);
+    kafka_send(env, event->from, KAFKA_API_VERSIONS_RESPONSE, &out);
 }
 
 void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
@@ -47,9 +46,6 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const stru
     const char *name = (const char *)node_take(&in, KAFKA_TOPIC_NAME);
     const uint32_t count = name ? kafka_partitions_named(&b->image, name) : 0;
     struct kafka_out out = kafka_message_new(env, 8 + 16 * count);
-    if (!out.bytes) {
-        return;
-    }
     kafka_put32(&out, number);
     kafka_put32(&out, count > 0 ? KAFKA_NONE : KAFKA_UNKNOWN_TOPIC_OR_PARTITION);
     for (const struct kafka_topic *t = NULL; name && (t = kafka_next_named(&b->image, name, t));) {
@@ -62,8 +58,7 @@ void kafka_tell_metadata(struct kafka_broker *b, struct sim_env *env, const stru
             kafka_put32(&out, b->image.partitions[i].leader_epoch);
         }
     }
-    kafka_send(env, event->from, KAFKA_METADATA_RESPONSE, &out);
-    sim_release(env, out.bytes);
+    kafka_send_and_release(env, event->from, KAFKA_METADATA_RESPONSE, &out);
 }
 
 void kafka_tell_offsets(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
@@ -97,9 +92,6 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
 {
     struct node_in in = node_in(event->data, event->size_bytes);
     struct kafka_out out = kafka_message_new(env, 4 + 2 * event->size_bytes);
-    if (!out.bytes) {
-        return;
-    }
     kafka_put32(&out, kafka_take32(&in));
     (void)kafka_take32(&in); /* Followers and consumers get the same answer. */
     while (node_left(&in) >= 12) {
@@ -117,8 +109,7 @@ void kafka_tell_epoch_ends(struct kafka_broker *b, struct sim_env *env,
         kafka_put32(&out, end.epoch);
         kafka_put64(&out, end.end);
     }
-    kafka_send(env, event->from, KAFKA_OFFSET_FOR_LEADER_EPOCH_RESPONSE, &out);
-    sim_release(env, out.bytes);
+    kafka_send_and_release(env, event->from, KAFKA_OFFSET_FOR_LEADER_EPOCH_RESPONSE, &out);
 }
 
 /* The controller assigns a block of ids when the first one is needed. Here the block has no end,

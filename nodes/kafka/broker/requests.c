@@ -267,13 +267,9 @@ static void finish(struct kafka_broker *b, struct sim_env *env, uint32_t index)
     c->requests.first = m->next;
     c->stage = IN_SOCKET;
     b->requests.busy--;
-    handle(b, env,
-           &(struct sim_event){.kind = SIM_EVENT_MESSAGE,
-                               .protocol = &kafka_protocol,
-                               .message_kind = m->kind,
-                               .from = index / PURPOSES,
-                               .data = m->bytes,
-                               .size_bytes = m->content.size});
+    const struct sim_event event =
+        kafka_message_event(index / PURPOSES, m->kind, m->bytes, m->content.size);
+    handle(b, env, &event);
     sim_release(env, m);
 }
 

@@ -39,10 +39,7 @@ static void send_to(struct kafka_channel *c, struct sim_env *env, uint32_t link,
     if (more) {
         kafka_put_bytes(&out, more->bytes, more->size);
     }
-    if (out.bytes) {
-        kafka_send(env, kafka_link_node(c->connections, env, link), message, &out);
-        sim_release(env, out.bytes);
-    }
+    kafka_send_and_release(env, kafka_link_node(c->connections, env, link), message, &out);
 }
 
 static void find_coordinator(struct kafka_channel *c, struct sim_env *env)

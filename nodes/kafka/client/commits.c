@@ -102,8 +102,7 @@ void kafka_commits_failed(struct kafka_consumer *c)
 
 void kafka_commits_fetch(struct kafka_consumer *c, struct sim_env *env)
 {
-    uint8_t bytes[KAFKA_TOPICS_BYTES + KAFKA_PARTITIONS_BYTES];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(KAFKA_TOPICS_BYTES + KAFKA_PARTITIONS_BYTES);
     struct kafka_member *m = &c->group;
     struct kafka_partitions wanted = {{0}};
     for (uint32_t i = 0; i < position_count(c); i++) {

@@ -7,8 +7,7 @@
 static void send_subscription(struct kafka_member *m, struct sim_env *env, uint32_t message,
                               int64_t id, int32_t epoch, const struct kafka_subscription *s)
 {
-    uint8_t bytes[KAFKA_SUBSCRIPTION_BYTES];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(KAFKA_SUBSCRIPTION_BYTES);
     kafka_put_subscription(&out, s);
     kafka_channel_send(&m->channel, env, message, id, epoch, &out,
                        message == KAFKA_JOIN_GROUP ? s->rebalance_ms * SIM_MS + JOIN_MARGIN_NS : 0);

@@ -56,8 +56,20 @@ extern const struct sim_protocol kafka_protocol;
 #define KAFKA_REPLY(symbol, name) name "Response",
 #define KAFKA_REPLIES(...) ((const char *const[]){KAFKA_MESSAGES(KAFKA_REPLY) __VA_ARGS__})
 
+/* An empty message with room for `capacity` bytes; the caller releases `bytes`. Without memory it
+ * has no room. */
+struct kafka_out kafka_message_new(struct sim_env *env, uint32_t capacity);
+/* A copy of some bytes, likewise. */
+struct kafka_out kafka_message_copy(struct sim_env *env, const uint8_t *bytes, uint32_t size_bytes);
+
 /* Send `out`, which must not be full, with its padding. */
 void kafka_send(struct sim_env *env, uint32_t node, uint32_t message, const struct kafka_out *out);
+/* The same for a message from kafka_message_new(). One without memory is dropped. */
+void kafka_send_and_release(struct sim_env *env, uint32_t node, uint32_t message,
+                            const struct kafka_out *out);
+/* The arrival of a message that a node has held back, or has sent to itself. Borrows `bytes`. */
+struct sim_event kafka_message_event(uint32_t from, uint32_t message, const uint8_t *bytes,
+                                     uint32_t size_bytes);
 
 /* In a MetadataResponse: the topic is compacted. Only then do batches carry their keys. */
 #define KAFKA_WANTS_KEYS (1 << 30)

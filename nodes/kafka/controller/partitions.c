@@ -11,8 +11,7 @@
 void kafka_write_partition(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                            const struct kafka_partition_info *partition)
 {
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out record = KAFKA_OUT(KAFKA_RECORD_BYTES);
     kafka_narrate_change(&c->narrator, env, &c->image, number, partition);
     kafka_record_partition(&record, number, partition);
     kafka_controller_write(c, env, &record);

@@ -11,8 +11,7 @@
 static void write_broker(struct kafka_controller *c, struct sim_env *env, uint32_t broker,
                          const struct kafka_broker_info *info, bool registers)
 {
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out record = KAFKA_OUT(KAFKA_RECORD_BYTES);
     kafka_record_broker(&record, broker, info, registers);
     kafka_controller_write(c, env, &record);
 }

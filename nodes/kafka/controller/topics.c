@@ -9,8 +9,7 @@
 static void write_topic(struct kafka_controller *c, struct sim_env *env, uint32_t number,
                         const struct kafka_topic *topic)
 {
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out record = KAFKA_OUT(KAFKA_RECORD_BYTES);
     kafka_record_topic(&record, number, topic);
     kafka_controller_write(c, env, &record);
 }

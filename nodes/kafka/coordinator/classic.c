@@ -230,8 +230,7 @@ static void take_assignment(struct kafka_group *g, struct node_in *in)
 static void answer_sync(const struct kafka_context *x, struct kafka_group *g,
                         struct kafka_group_member *m)
 {
-    uint8_t bytes[KAFKA_TOPICS_BYTES + KAFKA_PARTITIONS_BYTES + 4];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(KAFKA_TOPICS_BYTES + KAFKA_PARTITIONS_BYTES + 4);
     kafka_put_topics(&out, &m->subscription.topics);
     kafka_put_partitions(&out, &m->assigned);
     kafka_put32(&out, kafka_member_is_outdated(x, m));

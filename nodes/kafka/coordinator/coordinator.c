@@ -46,13 +46,10 @@ void kafka_coordinator_send(struct kafka_broker *b, struct sim_env *env, uint32_
                             uint32_t message, struct kafka_out *out)
 {
     struct kafka_coordinator *c = &b->coordinator;
-    if (!out->bytes) {
-        return;
-    }
     if (node != sim_self(env)) {
-        kafka_send(env, node, message, out);
-        sim_release(env, out->bytes);
-    } else if (node_grow(env, &c->own, &c->own_capacity, c->own_count, sizeof *c->own)) {
+        kafka_send_and_release(env, node, message, out);
+    } else if (out->bytes &&
+               node_grow(env, &c->own, &c->own_capacity, c->own_count, sizeof *c->own)) {
         /* A direct call would change the arrays that the caller is going through. */
         c->own[c->own_count++] = (struct kafka_deferred){.caller.message = message, .bytes = *out};
         wake_at(b, env, sim_monotonic_ns(env));

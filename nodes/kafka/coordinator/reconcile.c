@@ -91,8 +91,7 @@ static bool is_current(const struct kafka_group_member *m, int32_t epoch,
 
 int kafka_reconcile(const struct kafka_context *x, struct kafka_group *g, struct kafka_call *call)
 {
-    uint8_t bytes[12 + KAFKA_PARTITIONS_BYTES];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(12 + KAFKA_PARTITIONS_BYTES);
     const struct kafka_subscription s = kafka_take_subscription(&call->in);
     const int32_t epoch = call->keyed.epoch;
     const int error = epoch == 0 && !kafka_group_member(g, call->keyed.id)

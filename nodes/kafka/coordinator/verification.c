@@ -98,12 +98,8 @@ static void release(struct kafka_broker *b, struct sim_env *env, uint32_t i, int
 {
     struct kafka_coordinator *c = &b->coordinator;
     const struct kafka_held held = c->held[i];
-    const struct sim_event event = {.kind = SIM_EVENT_MESSAGE,
-                                    .protocol = &kafka_protocol,
-                                    .message_kind = held.message,
-                                    .from = held.node,
-                                    .data = held.request.bytes,
-                                    .size_bytes = held.request.size};
+    const struct sim_event event =
+        kafka_message_event(held.node, held.message, held.request.bytes, held.request.size);
     c->held_count--;
     memmove(c->held + i, c->held + i + 1, (c->held_count - i) * sizeof held);
     const bool too_new =

@@ -1,18 +1,5 @@
 #include "nodes/kafka/group/messages.h"
 
-struct kafka_out kafka_message_new(struct sim_env *env, uint32_t capacity)
-{
-    uint8_t *bytes = sim_alloc(env, capacity > 0 ? capacity : 1);
-    return (struct kafka_out){.bytes = bytes, .capacity = bytes ? capacity : 0, .full = !bytes};
-}
-
-struct kafka_out kafka_message_copy(struct sim_env *env, const uint8_t *bytes, uint32_t size_bytes)
-{
-    struct kafka_out out = kafka_message_new(env, size_bytes);
-    kafka_put_bytes(&out, bytes, size_bytes);
-    return out;
-}
-
 void kafka_put_keyed(struct kafka_out *out, const struct kafka_keyed *keyed)
 {
     kafka_put32(out, keyed->number);

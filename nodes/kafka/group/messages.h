@@ -54,12 +54,6 @@ struct kafka_keyed {
     int32_t epoch;  /* Generation, member epoch or producer epoch. */
 };
 
-/* An empty message with room for `capacity` bytes; the caller releases `bytes`. Without memory it
- * has no room. */
-struct kafka_out kafka_message_new(struct sim_env *env, uint32_t capacity);
-/* A copy of some bytes, likewise. */
-struct kafka_out kafka_message_copy(struct sim_env *env, const uint8_t *bytes, uint32_t size_bytes);
-
 void kafka_put_keyed(struct kafka_out *out, const struct kafka_keyed *keyed);
 struct kafka_keyed kafka_take_keyed(struct node_in *in);
 void kafka_put_topics(struct kafka_out *out, const struct kafka_topic_list *list);

@@ -129,18 +129,13 @@ static void send_records(const struct kafka_quorum *q, struct sim_env *env, uint
         size_bytes +=
             KAFKA_METALOG_RECORD_HEADER + kafka_metalog_read(&q->log, env, end++).size_bytes;
     }
-    struct kafka_out out = {.capacity = KAFKA_METADATA_ANSWER_HEADER + size_bytes};
-    out.bytes = sim_alloc(env, out.capacity);
-    if (!out.bytes) {
-        return;
-    }
+    struct kafka_out out = kafka_message_new(env, KAFKA_METADATA_ANSWER_HEADER + size_bytes);
     kafka_metadata_answer_put(&out, answer);
     for (int64_t offset = answer->offset; offset < end; offset++) {
         const struct kafka_metalog_record record = kafka_metalog_read(&q->log, env, offset);
         kafka_metalog_record_put(&out, &record);
     }
-    kafka_send(env, node, KAFKA_FETCH_METADATA_RESPONSE, &out);
-    sim_release(env, out.bytes);
+    kafka_send_and_release(env, node, KAFKA_FETCH_METADATA_RESPONSE, &out);
 }
 
 static void send_snapshot(const struct kafka_quorum *q, struct sim_env *env, uint32_t node,
@@ -153,14 +148,11 @@ static void send_snapshot(const struct kafka_quorum *q, struct sim_env *env, uin
     } else if (!answer.error) {
         answer.error = KAFKA_SNAPSHOT_NOT_FOUND;
     }
-    struct kafka_out out = {.capacity = KAFKA_METADATA_ANSWER_HEADER + node_left(&snapshot)};
-    out.bytes = sim_alloc(env, out.capacity);
-    if (out.bytes) {
-        kafka_metadata_answer_put(&out, &answer);
-        kafka_put_bytes(&out, snapshot.at, node_left(&snapshot));
-        kafka_send(env, node, KAFKA_FETCH_SNAPSHOT_RESPONSE, &out);
-        sim_release(env, out.bytes);
-    }
+    struct kafka_out out =
+        kafka_message_new(env, KAFKA_METADATA_ANSWER_HEADER + node_left(&snapshot));
+    kafka_metadata_answer_put(&out, &answer);
+    kafka_put_bytes(&out, snapshot.at, node_left(&snapshot));
+    kafka_send_and_release(env, node, KAFKA_FETCH_SNAPSHOT_RESPONSE, &out);
 }
 
 /* Answer a fetch if there is news for it, or if it has waited long enough. Brokers get only

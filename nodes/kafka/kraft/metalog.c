@@ -65,12 +65,11 @@ struct kafka_metalog_record kafka_metalog_read(const struct kafka_metalog *log, 
 bool kafka_metalog_append(struct kafka_metalog *log, struct sim_env *env,
                           const struct kafka_metalog_record *record)
 {
-    uint8_t bytes[KAFKA_METALOG_RECORD_HEADER + KAFKA_RECORD_BYTES];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(KAFKA_METALOG_RECORD_HEADER + KAFKA_RECORD_BYTES);
     assert(record->offset == log->end);
     kafka_metalog_record_put(&out, record);
     assert(!out.full);
-    if (!kafka_store_append(env, KAFKA_FILE_METADATA, bytes, out.size)) {
+    if (!kafka_store_append(env, KAFKA_FILE_METADATA, out.bytes, out.size)) {
         return false;
     }
     kafka_epochs_assign(&log->epochs, env, record->epoch, log->end++);

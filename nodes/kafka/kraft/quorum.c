@@ -20,14 +20,13 @@ const struct sim_tell_info kafka_quorum_tells[KAFKA_QUORUM_TELLS] = {
 
 void kafka_quorum_save_ballot(struct kafka_quorum *q, struct sim_env *env)
 {
-    uint8_t bytes[16];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(16);
     const uint64_t position = sim_disk_end(env, KAFKA_FILE_QUORUM);
     kafka_put32(&out, q->ballot.epoch);
     kafka_put32(&out, q->ballot.leader);
     kafka_put32(&out, q->ballot.voted);
     kafka_put32(&out, (int32_t)q->directory);
-    if (kafka_store_append(env, KAFKA_FILE_QUORUM, bytes, out.size)) {
+    if (kafka_store_append(env, KAFKA_FILE_QUORUM, out.bytes, out.size)) {
         sim_disk_sync(env, KAFKA_TOKEN_BALLOT | position);
     }
 }
@@ -78,8 +77,7 @@ void kafka_quorum_attach(struct kafka_quorum *q, struct sim_env *env)
 
 void kafka_quorum_lead(struct kafka_quorum *q, struct sim_env *env)
 {
-    uint8_t bytes[8];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(8);
     q->role = KAFKA_QUORUM_LEADER;
     q->ballot.leader = (int32_t)q->self;
     q->ballot.fetched = true; /* A leader grants no pre-votes. */
@@ -92,7 +90,7 @@ void kafka_quorum_lead(struct kafka_quorum *q, struct sim_env *env)
     sim_log_moved(env, 0);
     sim_tell(env, KAFKA_TELL_ELECTED, (uint64_t[]){(uint64_t)q->ballot.epoch}, 1);
     kafka_record_leader_change(&out, (int32_t)q->self);
-    (void)kafka_quorum_append(q, env, bytes, out.size);
+    (void)kafka_quorum_append(q, env, out.bytes, out.size);
     quorum_timer(q, env, KAFKA_TIMER_LINGER, 0);
     quorum_timer(q, env, KAFKA_TIMER_BEGIN, 0);
     kafka_quorum_watch_majority(q, env);

@@ -1,4 +1,5 @@
 /* Snapshots of the metadata log (KIP-630); see metalog.h. */
+#include "nodes/kafka/common/protocol.h"
 #include "nodes/kafka/kraft/metalog.h"
 #include "sim/base/sort.h"
 
@@ -65,8 +66,7 @@ void kafka_snapshot_generate(const struct kafka_metalog *log, struct sim_env *en
     for (int64_t offset = log->start.offset; offset < end; offset++) {
         add(&all, env, kafka_metalog_read(log, env, offset));
     }
-    struct kafka_out out = {.capacity = KAFKA_SNAPSHOT_HEADER + all.size_bytes};
-    out.bytes = sim_alloc(env, out.capacity);
+    struct kafka_out out = kafka_message_new(env, KAFKA_SNAPSHOT_HEADER + all.size_bytes);
     if (!out.bytes || !all.list) {
         return;
     }

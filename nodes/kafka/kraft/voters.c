@@ -57,8 +57,7 @@ void kafka_voters_reload(struct kafka_quorum *q, struct sim_env *env)
 
 static void append(struct kafka_quorum *q, struct sim_env *env, const struct kafka_voters *voters)
 {
-    uint8_t bytes[12 + 4 * KAFKA_CONTROLLERS_MAX];
-    struct kafka_out out = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out out = KAFKA_OUT(12 + 4 * KAFKA_CONTROLLERS_MAX);
     kafka_put32(&out, KAFKA_RECORD_VOTERS);
     kafka_put32(&out, 0);
     kafka_put32(&out, (int32_t)voters->places);
@@ -66,7 +65,7 @@ static void append(struct kafka_quorum *q, struct sim_env *env, const struct kaf
         const uint32_t place = (uint32_t)__builtin_ctzll(left);
         kafka_put32(&out, (int32_t)(place == q->self ? q->directory : voters->directories[place]));
     }
-    (void)kafka_quorum_append(q, env, bytes, out.size);
+    (void)kafka_quorum_append(q, env, out.bytes, out.size);
     kafka_quorum_watch_majority(q, env);
 }
 

@@ -236,13 +236,9 @@ bool kafka_zk_deliver(struct kafka_broker *b, struct sim_env *env)
         return false;
     }
     struct zk_item *message = zk_queue_pop(loopback);
-    (void)kafka_zk_event(b, env,
-                         &(struct sim_event){.kind = SIM_EVENT_MESSAGE,
-                                             .protocol = &kafka_protocol,
-                                             .message_kind = (uint32_t)message->tag,
-                                             .from = sim_self(env),
-                                             .data = message->bytes.at,
-                                             .size_bytes = message->bytes.size});
+    const struct sim_event event = kafka_message_event(sim_self(env), (uint32_t)message->tag,
+                                                       message->bytes.at, message->bytes.size);
+    (void)kafka_zk_event(b, env, &event);
     sim_release(env, message);
     return true;
 }

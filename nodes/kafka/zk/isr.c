@@ -9,8 +9,7 @@
 static void write_isr(struct kafka_broker *b, struct sim_env *env, const struct kafka_replica *r)
 {
     char path[ZK_PATH_BYTES];
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out record = KAFKA_OUT(KAFKA_RECORD_BYTES);
     struct kafka_partition_info state = b->zk->partitions[r->partition].state;
     state.isr = r->pending_isr;
     state.partition_epoch = r->partition_epoch + 1;
@@ -20,7 +19,7 @@ static void write_isr(struct kafka_broker *b, struct sim_env *env, const struct 
                       &(struct zk_op){.type = ZK_OP_SET_DATA,
                                       .path = kafka_zk_record_path(
                                           path, &b->image, KAFKA_RECORD_PARTITION, r->partition),
-                                      .data = {bytes, record.size},
+                                      .data = {record.bytes, record.size},
                                       .version = b->zk->partitions[r->partition].version});
 }
 

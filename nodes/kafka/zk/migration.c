@@ -3,8 +3,7 @@
 static void write_phase(struct kafka_controller *c, struct sim_env *env,
                         enum kafka_migration_phase phase)
 {
-    uint8_t bytes[KAFKA_RECORD_BYTES];
-    struct kafka_out record = {.bytes = bytes, .capacity = sizeof bytes};
+    struct kafka_out record = KAFKA_OUT(KAFKA_RECORD_BYTES);
     sim_log(env, phase == KAFKA_DUAL_WRITE
                      ? "has copied the metadata from ZooKeeper: dual writes begin"
                      : "finalizes the migration: dual writes end");
