@@ -233,34 +233,24 @@ static void answer_error(struct kafka_controller *c, struct sim_env *env,
 static void broker_asks(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event)
 {
+    static void (*const take[KAFKA_MESSAGE_COUNT])(struct kafka_controller *, struct sim_env *,
+                                                   const struct sim_event *) = {
+        [KAFKA_BROKER_REGISTRATION] = kafka_broker_registers,
+        [KAFKA_BROKER_HEARTBEAT] = kafka_broker_beats,
+        [KAFKA_ALTER_PARTITION] = kafka_partitions_altered,
+        [KAFKA_ALLOCATE_PRODUCER_IDS] = kafka_allocate_ids,
+    };
+    const uint32_t message = event->message_kind;
     if (!c->active) {
         answer_error(c, env, event, KAFKA_NOT_CONTROLLER);
-        return;
-    }
-    switch (event->message_kind) {
-    case KAFKA_BROKER_REGISTRATION:
-        kafka_broker_registers(c, env, event);
-        break;
-    case KAFKA_BROKER_HEARTBEAT:
-        kafka_broker_beats(c, env, event);
-        break;
-    case KAFKA_ALTER_PARTITION:
-        kafka_partitions_altered(c, env, event);
-        break;
-    case KAFKA_ALLOCATE_PRODUCER_IDS:
-        kafka_allocate_ids(c, env, event);
-        break;
-    case KAFKA_CREATE_TOPICS:
+    } else if (take[message]) {
+        take[message](c, env, event);
+    } else if (message == KAFKA_CREATE_TOPICS) {
         kafka_topic_wanted(c, env, event);
         answer_error(c, env, event, KAFKA_NONE);
-        break;
-    case KAFKA_ELECT_LEADERS:
-    case KAFKA_ALTER_PARTITION_REASSIGNMENTS:
+    } else if (message == KAFKA_ELECT_LEADERS || message == KAFKA_ALTER_PARTITION_REASSIGNMENTS) {
         kafka_operator_asks(c, env, event);
         answer_error(c, env, event, KAFKA_NONE);
-        break;
-    default:
-        break;
     }
 }
 

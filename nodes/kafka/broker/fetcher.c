@@ -7,6 +7,7 @@
 #include "nodes/kafka/broker/broker.h"
 #include "nodes/kafka/log/fetch.h"
 #include "nodes/kafka/metadata/topics.h"
+#include "sim/base/sort.h"
 #include "sim/process.h"
 
 static void tell_truncated(struct kafka_broker *b, struct sim_env *env,
@@ -65,11 +66,6 @@ static bool follows(const struct kafka_slot *slot, uint32_t leader)
            !slot->stopped;
 }
 
-static void await_flush(struct kafka_fetcher *f, uint64_t flush)
-{
-    f->flush = flush > f->flush ? flush : f->flush;
-}
-
 void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
 {
     kafka_set had = 0;
@@ -85,7 +81,7 @@ void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
             if (node_grow(env, &f->slots, &f->capacity, f->count, sizeof *f->slots)) {
                 f->slots[f->count++] = slot;
             }
-            await_flush(f, slot->flush); /* Of records from an earlier leader. */
+            f->flush = sim_max(f->flush, slot->flush); /* Of records from an earlier leader. */
         }
     }
     /* A fetcher without partitions ends (shutdownIdleFetcherThreads), and a new one connects. */
@@ -406,6 +402,6 @@ void kafka_fetched(struct kafka_broker *b, struct sim_env *env, const struct sim
     }
     (event->message_kind == KAFKA_FETCH_RESPONSE ? take_fetched : take_epoch_ends)(b, env, leader,
                                                                                    &in);
-    await_flush(&b->fetchers[leader], kafka_flush_stored(b, env));
+    b->fetchers[leader].flush = sim_max(b->fetchers[leader].flush, kafka_flush_stored(b, env));
     kafka_fetch_again(b, env, leader);
 }

@@ -50,10 +50,8 @@ static void put_proposal(struct kafka_out *out, const struct kafka_broker *b,
     kafka_put32(out, r->leader_epoch);
     kafka_put32(out, r->partition_epoch);
     kafka_put64(out, (int64_t)r->pending_isr);
-    for (int32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
-        if (r->pending_isr & kafka_bit(i)) {
-            kafka_put64(out, epoch_of(b, r, i));
-        }
+    for (kafka_set left = r->pending_isr; left; left &= left - 1) {
+        kafka_put64(out, epoch_of(b, r, __builtin_ctzll(left)));
     }
 }
 

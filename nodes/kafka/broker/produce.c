@@ -12,6 +12,7 @@
  * With acks=0 there is an answer only after an error, and it has no partitions: it stands for the
  * connection that Kafka closes then. */
 #include "nodes/kafka/broker/broker.h"
+#include "sim/base/sort.h"
 
 #define PART_BYTES 24
 
@@ -210,11 +211,6 @@ void kafka_settle_produces(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
-static void wait_for_flush(struct kafka_produce_wait *wait, uint64_t flush)
-{
-    wait->flush = flush > wait->flush ? flush : wait->flush;
-}
-
 /* Append the batches of a request. True if some must wait for other replicas. */
 static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct node_in *in,
                        bool acks_all, int error, struct kafka_produce_wait *wait)
@@ -235,14 +231,14 @@ static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct node_
             append(b, env, &batch, acks_all, part);
         }
         if (!part->error) { /* Kafka locks a log during its flush, so even a duplicate waits. */
-            wait_for_flush(wait, kafka_slot(b, part->partition)->flush);
+            wait->flush = sim_max(wait->flush, kafka_slot(b, part->partition)->flush);
         }
         if (wait->message == KAFKA_PRODUCE) {
             kafka_charge(b, env, wait->node, KAFKA_SET_PRODUCER_RATE, kafka_batch_size(&batch));
         }
         waits = waits || part->required > 0;
     }
-    wait_for_flush(wait, kafka_flush_stored(b, env));
+    wait->flush = sim_max(wait->flush, kafka_flush_stored(b, env));
     return waits || (wait->count > 0 && wait->flush > b->storage.flushed);
 }
 

@@ -251,8 +251,8 @@ kafka_set kafka_shrink_isr(struct kafka_replica *r, const struct kafka_around *a
     return late;
 }
 
-/* Propose to add a follower that has fetched; false if it may not join yet. */
-static bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around,
+/* Propose to add a follower that has fetched, if it may join. */
+static void kafka_expand_isr(struct kafka_replica *r, const struct kafka_around *around,
                              int32_t follower)
 {
     const struct kafka_follower *f = follower_of(r, follower);
@@ -261,12 +261,11 @@ static bool kafka_expand_isr(struct kafka_replica *r, const struct kafka_around 
     if (!f || r->pending || (r->isr & kafka_bit(follower)) || f->leo < r->log.hw ||
         (f->leo < r->epoch_start && has_rule(around, KAFKA_RULE_JOIN_AT_EPOCH_START)) ||
         !is_eligible(around, f, follower)) {
-        return false;
+        return;
     }
     r->pending = KAFKA_ISR_EXPANDS;
     r->joining_epoch = f->broker_epoch;
     r->pending_isr = r->isr | kafka_bit(follower);
-    return true;
 }
 
 void kafka_isr_committed(struct kafka_replica *r, const struct kafka_around *around, kafka_set isr,
@@ -329,7 +328,7 @@ static inline void record_fetch(struct kafka_replica *r, const struct kafka_arou
     f->broker_epoch = fetch->broker_epoch;
     f->last_epoch = fetch->last_epoch;
     if (!(r->isr & kafka_bit(fetch->replica))) {
-        (void)kafka_expand_isr(r, around, fetch->replica);
+        kafka_expand_isr(r, around, fetch->replica);
     }
     if (f->leo != old) {
         (void)kafka_advance_hw(r, around);

@@ -425,11 +425,9 @@ static void judge_share(struct kafka_ledger *l, struct kafka_share *share)
     share->lag = SIM_UNMEASURED;
     if (log->leader) {
         const int64_t stable = kafka_log_stable(&log->leader->log);
-        const uint64_t lag =
-            log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
-        share->lag = lag;
-        account->lag += lag;
-        kafka_raise(&account->partition_lag_max, lag);
+        share->lag = log->leader->log.hw > done ? (uint64_t)(log->leader->log.hw - done) : 0;
+        account->lag += share->lag;
+        kafka_raise(&account->partition_lag_max, share->lag);
         account->lag_stable += stable > done ? (uint64_t)(stable - done) : 0;
     }
     if (first_due(share) >= 0 || (account->group && share->read_end == 0)) {

@@ -78,12 +78,12 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
 }
 
 /* `expiry_ns`: of its first batch, which in librdkafka also ends the request. */
-static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
+static void remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
                              uint64_t expiry_ns)
 {
     if (!node_grow(env, &p->requests, &p->request_capacity, p->request_count,
                    sizeof *p->requests)) {
-        return false;
+        return;
     }
     uint64_t deadline_ns = sim_monotonic_ns(env) + kafka_timeout_ns(&p->routes.connections, env);
     deadline_ns = is_librdkafka(p) && expiry_ns < deadline_ns ? expiry_ns : deadline_ns;
@@ -91,7 +91,6 @@ static bool remember_request(struct kafka_producer *p, struct sim_env *env, uint
     p->requests[p->request_count++] =
         (struct kafka_request){p->request_number, broker, deadline_ns};
     kafka_producer_expire_at(p, env, deadline_ns);
-    return true;
 }
 
 /* The partition with the oldest batch that is due at a broker; lane_count() if there is none. */
@@ -161,7 +160,7 @@ static bool send_to(struct kafka_producer *p, struct sim_env *env, uint32_t brok
     p->request_number++;
     p->txn.started = true;
     if (acks != 0) {
-        (void)remember_request(p, env, broker, expires_ns);
+        remember_request(p, env, broker, expires_ns);
     }
     kafka_send(env, kafka_link_node(&p->routes.connections, env, broker), KAFKA_PRODUCE, &out);
     return more;
@@ -206,9 +205,7 @@ void kafka_producer_send_all(struct kafka_producer *p, struct sim_env *env)
             }
         }
     }
-    if (next_ns != SIM_NEVER) {
-        kafka_producer_wake_at(p, env, next_ns);
-    }
+    kafka_producer_wake_at(p, env, next_ns);
 }
 
 static bool forget_request(struct kafka_producer *p, int32_t number)

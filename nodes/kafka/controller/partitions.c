@@ -115,11 +115,10 @@ static bool has_ineligible(const struct kafka_controller *c, kafka_set isr, stru
 {
     const kafka_set active = kafka_active_brokers(&c->image);
     bool ineligible = (isr & ~active) != 0;
-    for (int32_t i = 0; i < KAFKA_BROKERS_MAX; i++) {
-        if (isr & kafka_bit(i)) {
-            const int64_t epoch = kafka_take64(in);
-            ineligible = ineligible || (epoch != -1 && epoch != c->image.brokers[i].epoch);
-        }
+    for (; isr; isr &= isr - 1) {
+        const int64_t epoch = kafka_take64(in);
+        ineligible =
+            ineligible || (epoch != -1 && epoch != c->image.brokers[__builtin_ctzll(isr)].epoch);
     }
     return ineligible;
 }

@@ -141,14 +141,6 @@ void kafka_broker_registers(struct kafka_controller *c, struct sim_env *env,
 
 /* ---- Heartbeats ---------------------------------------------------------------------------- */
 
-struct heartbeat {
-    uint32_t broker;
-    int64_t epoch;
-    int64_t offset; /* It has the metadata below this. */
-    bool wants_fence;
-    bool wants_shutdown;
-};
-
 static bool leads_something(const struct kafka_controller *c, uint32_t broker)
 {
     for (uint32_t i = 0; i < c->image.partition_count; i++) {
@@ -208,35 +200,34 @@ void kafka_broker_beats(struct kafka_controller *c, struct sim_env *env,
 {
     struct kafka_out out = KAFKA_OUT(24);
     struct node_in in = node_in(event->data, event->size_bytes);
-    struct heartbeat h;
-    h.broker = (uint32_t)kafka_take32(&in);
-    h.epoch = kafka_take64(&in);
-    h.offset = kafka_take64(&in);
+    const uint32_t broker = (uint32_t)kafka_take32(&in);
+    const int64_t epoch = kafka_take64(&in);
+    const int64_t offset = kafka_take64(&in); /* It has the metadata below this. */
     const int32_t wants = kafka_take32(&in);
-    h.wants_fence = wants & 1;
-    h.wants_shutdown = wants & 2;
-    if (in.bad || h.broker >= KAFKA_BROKERS_MAX) {
+    const bool wants_fence = wants & 1;
+    const bool wants_shutdown = wants & 2;
+    if (in.bad || broker >= KAFKA_BROKERS_MAX) {
         return;
     }
-    const struct kafka_broker_info *info = &c->image.brokers[h.broker];
-    if (h.epoch != info->epoch) {
+    const struct kafka_broker_info *info = &c->image.brokers[broker];
+    if (epoch != info->epoch) {
         kafka_put32(&out, KAFKA_STALE_BROKER_EPOCH);
         kafka_controller_answer(c, env, event->from, KAFKA_BROKER_HEARTBEAT_RESPONSE, &out);
         return;
     }
-    c->contact_ns[h.broker] = sim_monotonic_ns(env);
-    c->reported[h.broker] = h.offset;
+    c->contact_ns[broker] = sim_monotonic_ns(env);
+    c->reported[broker] = offset;
     bool stop = false;
-    if (h.wants_shutdown) {
-        stop = shut_down(c, env, h.broker);
-    } else if (info->fenced && !h.wants_fence && h.offset > info->epoch) {
-        unfence(c, env, h.broker);
-    } else if (!info->fenced && h.wants_fence) {
-        fence(c, env, h.broker);
+    if (wants_shutdown) {
+        stop = shut_down(c, env, broker);
+    } else if (info->fenced && !wants_fence && offset > info->epoch) {
+        unfence(c, env, broker);
+    } else if (!info->fenced && wants_fence) {
+        fence(c, env, broker);
     }
     kafka_put32(&out, KAFKA_NONE);
     kafka_put64(&out, (int64_t)info->incarnation);
-    kafka_put32(&out, h.offset > info->epoch);
+    kafka_put32(&out, offset > info->epoch);
     kafka_put32(&out, info->fenced);
     kafka_put32(&out, stop);
     kafka_controller_answer(c, env, event->from, KAFKA_BROKER_HEARTBEAT_RESPONSE, &out);

@@ -67,13 +67,6 @@ static void configure(struct kafka_controller *c, struct sim_env *env, uint32_t 
     }
 }
 
-static void inherit_all(struct kafka_controller *c, struct sim_env *env)
-{
-    for (uint32_t i = 0; i < c->image.topic_count; i++) {
-        configure(c, env, i, &(struct kafka_topic){0});
-    }
-}
-
 /* ---- Topics -------------------------------------------------------------------------------- */
 
 /* The topic's number; topic_count if it does not exist. */
@@ -245,7 +238,9 @@ static void apply_orders(struct kafka_controller *c, struct sim_env *env, const 
 
 void kafka_configure_topics(struct kafka_controller *c, struct sim_env *env)
 {
-    inherit_all(c, env);
+    for (uint32_t i = 0; i < c->image.topic_count; i++) {
+        configure(c, env, i, &(struct kafka_topic){0});
+    }
     if (c->image.topic_count > 0) { /* Else they wait for the brokers to register. */
         kafka_create_topics(c, env);
     }

@@ -10,6 +10,7 @@
  * A new member chooses its own id and joins with generation -1. */
 #include "nodes/kafka/common/observation.h"
 #include "nodes/kafka/coordinator/groups.h"
+#include "sim/base/sort.h"
 
 /* ---- Rebalances ---------------------------------------------------------------------------- */
 
@@ -19,8 +20,7 @@ void kafka_classic_rebalance(const struct kafka_context *x, struct kafka_group *
     uint64_t longest_ns = 0;
     for (uint32_t i = 0; i < g->count; i++) {
         struct kafka_group_member *m = &g->members[i];
-        const uint64_t timeout_ns = m->subscription.rebalance_ms * SIM_MS;
-        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
+        longest_ns = sim_max(longest_ns, m->subscription.rebalance_ms * SIM_MS);
         if (m->waiting.number && m->waiting.message == KAFKA_SYNC_GROUP) {
             kafka_group_refuse(x, m, KAFKA_REBALANCE_IN_PROGRESS);
             m->heard_ns = now_ns;
@@ -41,8 +41,7 @@ void kafka_classic_rebalance(const struct kafka_context *x, struct kafka_group *
 static bool is_delay_over(const struct kafka_context *x, struct kafka_group *g)
 {
     if (g->extends && sim_monotonic_ns(x->env) >= g->delay_ns) {
-        const uint64_t next_ns = g->delay_ns + kafka_ms(x->env, KAFKA_SET_GROUP_DELAY);
-        g->delay_ns = next_ns < g->until_ns ? next_ns : g->until_ns;
+        g->delay_ns = sim_min(g->delay_ns + kafka_ms(x->env, KAFKA_SET_GROUP_DELAY), g->until_ns);
         g->extends = false;
     }
     return kafka_coordinator_due(x->b, x->env, g->delay_ns);

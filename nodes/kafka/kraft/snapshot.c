@@ -49,10 +49,8 @@ static int by_key_and_offset(const void *left, const void *right)
 {
     const struct kafka_metalog_record *a = left;
     const struct kafka_metalog_record *b = right;
-    if (key_of(a) != key_of(b)) {
-        return key_of(a) < key_of(b) ? -1 : 1;
-    }
-    return (a->offset > b->offset) - (a->offset < b->offset);
+    const int by_key = sim_compare(key_of(a), key_of(b));
+    return by_key ? by_key : (a->offset > b->offset) - (a->offset < b->offset);
 }
 
 void kafka_snapshot_generate(const struct kafka_metalog *log, struct sim_env *env, int64_t end)
