@@ -70,9 +70,8 @@ void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, ui
                    sizeof *c->deferred)) {
         return;
     }
-    uint8_t *bytes = sim_alloc(env, out->size);
+    uint8_t *bytes = kafka_message_copy(env, out->bytes, out->size).bytes;
     if (bytes) {
-        memcpy(bytes, out->bytes, out->size);
         c->deferred[c->deferred_count++] =
             (struct kafka_deferred){c->quorum.log.end, node, message, out->size, bytes};
     }
@@ -233,8 +232,7 @@ static void answer_error(struct kafka_controller *c, struct sim_env *env,
 static void broker_asks(struct kafka_controller *c, struct sim_env *env,
                         const struct sim_event *event)
 {
-    static void (*const take[KAFKA_MESSAGE_COUNT])(struct kafka_controller *, struct sim_env *,
-                                                   const struct sim_event *) = {
+    static kafka_controller_handler_fn *const take[KAFKA_MESSAGE_COUNT] = {
         [KAFKA_BROKER_REGISTRATION] = kafka_broker_registers,
         [KAFKA_BROKER_HEARTBEAT] = kafka_broker_beats,
         [KAFKA_ALTER_PARTITION] = kafka_partitions_altered,

@@ -439,17 +439,6 @@ static void judge_share(struct kafka_ledger *l, struct kafka_share *share)
     }
 }
 
-static bool is_listed(const char *topics, const char *topic)
-{
-    char name[KAFKA_TOPIC_NAME];
-    for (uint32_t i = 0; kafka_topic_listed(topics, i, name); i++) {
-        if (strcmp(name, topic) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A consumer also lags in the partitions of its topics that it has never learned of. */
 static void add_unknown_shares(struct kafka_ledger *l, uint32_t node,
                                const struct kafka_observation *start)
@@ -457,7 +446,8 @@ static void add_unknown_shares(struct kafka_ledger *l, uint32_t node,
     const struct kafka_image *image = kafka_known_to_brokers(l->checker);
     for (uint32_t p = 0; image && p < image->partition_count && p < l->logs.count; p++) {
         if (kafka_final_log(l, p)->written && (start->group || p % start->count == start->index) &&
-            is_listed(start->topics, image->topics[image->partitions[p].topic].name)) {
+            kafka_topic_is_among(start->topics, UINT32_MAX,
+                                 image->topics[image->partitions[p].topic].name)) {
             (void)share_of(l, node, start, p);
         }
     }

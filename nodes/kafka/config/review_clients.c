@@ -9,9 +9,8 @@ static void review_limits(const struct sim_plan *plan, const struct sim_plan_nod
                           struct sim_review *review, const char *error, const char *setting,
                           const char *least, const char *most)
 {
-    const int64_t brokers = kafka_value(node, "bootstrap.servers");
     const struct sim_plan_node *broker =
-        brokers >= 0 ? sim_group_node(plan, (uint32_t)brokers) : node;
+        sim_group_node(plan, (uint32_t)kafka_value(node, "bootstrap.servers"));
     const int64_t value = kafka_value(node, setting);
     const bool low = value < kafka_value(broker, least);
     if (low || (kafka_value(broker, most) >= 0 && value > kafka_value(broker, most))) {

@@ -10,20 +10,23 @@
 struct cluster {
     const struct sim_plan *plan;
     const struct sim_plan_node *controller; /* It creates the topics; in ZooKeeper mode a broker. */
+    const char *ids;                        /* Its imported.broker.ids. */
     unsigned broker_count;
 };
-
-static struct cluster cluster_of(const struct sim_plan *plan, uint32_t brokers)
-{
-    const int64_t quorum = sim_group_node(plan, brokers)->settings[KAFKA_SET_CONTROLLERS].low;
-    return (struct cluster){plan, sim_group_node(plan, quorum < 0 ? brokers : (uint32_t)quorum),
-                            plan->groups[brokers].node_count};
-}
 
 static const char *ids_of(const struct sim_plan *plan, const struct sim_plan_node *server)
 {
     const int64_t text = kafka_value(server, "imported.broker.ids");
     return text < 0 ? "" : plan->texts[text];
+}
+
+static struct cluster cluster_of(const struct sim_plan *plan, uint32_t brokers)
+{
+    const int64_t quorum = sim_group_node(plan, brokers)->settings[KAFKA_SET_CONTROLLERS].low;
+    const struct sim_plan_node *controller =
+        sim_group_node(plan, quorum < 0 ? brokers : (uint32_t)quorum);
+    return (struct cluster){plan, controller, ids_of(plan, controller),
+                            plan->groups[brokers].node_count};
 }
 
 uint32_t kafka_member_id(const struct sim_plan *plan, uint32_t group, uint32_t place)
@@ -62,8 +65,7 @@ static const char **slot_of(const struct cluster *c, struct creations *table, co
 {
     for (uint64_t i = sim_hash_bytes(name, strlen(name));; i++) {
         const char **slot = &table->texts[i % table->count];
-        struct kafka_topic_reader reader = {.text = *slot ? *slot : "",
-                                            .ids = ids_of(c->plan, c->controller)};
+        struct kafka_topic_reader reader = {.text = *slot ? *slot : "", .ids = c->ids};
         if (!kafka_topic_next(&reader, order) || strcmp(order->topic.name, name) == 0) {
             return slot;
         }
@@ -78,8 +80,7 @@ static struct creations *list_creations(const struct cluster *c)
     }
     struct creations *table = calloc(1, sizeof *table + count * sizeof *table->texts);
     for (uint32_t step = 0; table && step <= c->plan->fault_count; step++) {
-        struct kafka_topic_reader reader = {.text = topics_at(c, step),
-                                            .ids = ids_of(c->plan, c->controller)};
+        struct kafka_topic_reader reader = {.text = topics_at(c, step), .ids = c->ids};
         struct kafka_topic_order order, first;
         table->controller = c->controller;
         table->count = count;
@@ -124,8 +125,7 @@ static void review_replicas(const struct cluster *c, struct sim_review *review, 
 static bool is_shrunk(const struct cluster *c, const struct kafka_topic_order *order, uint32_t step)
 {
     for (uint32_t i = 0; step > 0 && i < c->plan->fault_count; i++) {
-        struct kafka_topic_reader reader = {.text = topics_at(c, i + 1),
-                                            .ids = ids_of(c->plan, c->controller)};
+        struct kafka_topic_reader reader = {.text = topics_at(c, i + 1), .ids = c->ids};
         struct kafka_topic_order other;
         while (c->plan->faults[i].at_ns < c->plan->faults[step - 1].at_ns &&
                kafka_topic_next(&reader, &other)) {
@@ -188,8 +188,7 @@ static void review_order(const struct cluster *c, const struct kafka_topic_order
 /* Counts the topics that the cluster begins with, and the internal ones. */
 static void review_size(const struct cluster *c, struct sim_review *review)
 {
-    struct kafka_topic_reader reader = {.text = topics_at(c, 0),
-                                        .ids = ids_of(c->plan, c->controller)};
+    struct kafka_topic_reader reader = {.text = topics_at(c, 0), .ids = c->ids};
     int64_t count = kafka_value(c->controller, "offsets.topic.num.partitions") +
                     kafka_value(c->controller, "transaction.state.log.num.partitions");
     for (struct kafka_topic_order order; kafka_topic_next(&reader, &order);) {
@@ -288,14 +287,15 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
         kafka_refuse(review, "topics", "the model supports at most %d brokers in a cluster",
                      KAFKA_BROKERS_MAX);
     }
-    if (c.plan) {
-        review_size(&c, review);
+    if (!c.plan) {
+        return;
     }
+    review_size(&c, review);
     uint32_t warned = 0;
     uint64_t partitions = 0;
-    for (uint32_t step = 0; c.plan && step <= plan->fault_count; step++) {
+    for (uint32_t step = 0; step <= plan->fault_count; step++) {
         struct kafka_topic_reader reader = {.text = topics_at(&c, step),
-                                            .ids = ids_of(plan, c.controller),
+                                            .ids = c.ids,
                                             .other_config = other_config,
                                             .context = review};
         struct kafka_topic_order order;
@@ -308,20 +308,7 @@ void kafka_review_topics(const struct sim_plan *plan, uint32_t group, struct sim
             kafka_refuse(review, "topics", "%s%s", step ? "in an admin fault: " : "", reader.error);
         }
     }
-    if (c.plan) {
-        warn_of_full_fetches(plan, brokers, partitions, review);
-    }
-}
-
-static bool is_listed_before(const char *list, uint32_t index, const char *name)
-{
-    char other[KAFKA_TOPIC_NAME];
-    while (index > 0 && kafka_topic_listed(list, --index, other)) {
-        if (strcmp(name, other) == 0) {
-            return true;
-        }
-    }
-    return false;
+    warn_of_full_fetches(plan, brokers, partitions, review);
 }
 
 static void review_topic_list(const struct cluster *c, const struct sim_plan_node *node,
@@ -340,7 +327,7 @@ static void review_topic_list(const struct cluster *c, const struct sim_plan_nod
                          "UNKNOWN_TOPIC_OR_PARTITION: the cluster's setting \"topics\" does not "
                          "create %.100s",
                          name);
-        } else if (is_listed_before(list, count, name)) {
+        } else if (kafka_topic_is_among(list, count, name)) {
             kafka_refuse(review, setting, "%.100s is named twice", name);
         } else if (kafka_value(node, "keys") == 0 &&
                    kafka_topic_get(&order.topic, KAFKA_CONFIG_COMPACT, false)) {

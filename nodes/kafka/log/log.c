@@ -142,13 +142,12 @@ int64_t kafka_log_stable(const struct kafka_log *log)
 static void remember_producer(struct kafka_log *log, struct sim_env *env,
                               const struct kafka_batch *batch)
 {
-    if (batch->producer >= 0) {
-        struct kafka_sequence *s = kafka_sequence_of(&log->producers, env, batch->producer);
-        if (s && (batch->flags & KAFKA_BATCH_CONTROL)) {
-            take_marker(log, env, s, batch);
-        } else if (s) {
-            kafka_sequence_add(s, batch);
-        }
+    struct kafka_sequence *s =
+        batch->producer >= 0 ? kafka_sequence_of(&log->producers, env, batch->producer) : NULL;
+    if (s && (batch->flags & KAFKA_BATCH_CONTROL)) {
+        take_marker(log, env, s, batch);
+    } else if (s) {
+        kafka_sequence_add(s, batch);
     }
 }
 

@@ -321,6 +321,17 @@ bool kafka_topic_listed(const char *list, uint32_t index, char name[KAFKA_TOPIC_
     return length > 0;
 }
 
+bool kafka_topic_is_among(const char *list, uint32_t count, const char *topic)
+{
+    char name[KAFKA_TOPIC_NAME];
+    for (uint32_t i = 0; i < count && kafka_topic_listed(list, i, name); i++) {
+        if (strcmp(name, topic) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 kafka_set kafka_lagging_replicas(const struct sim_env *env, const char *topic, uint32_t index,
                                  kafka_set replicas, const char *mark)
 {

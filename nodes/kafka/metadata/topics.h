@@ -44,6 +44,8 @@ void kafka_topic_config_text(const struct kafka_topic *topic, uint32_t config, c
 /* Copy name number `index` of a list such as "orders, refunds", padded with zeros. False if the
  * list is shorter. */
 bool kafka_topic_listed(const char *list, uint32_t index, char name[KAFKA_TOPIC_NAME]);
+/* Is `topic` among the first `count` names of such a list? */
+bool kafka_topic_is_among(const char *list, uint32_t count, const char *topic);
 
 #define KAFKA_REPLICA_NAME "[%s-%u@%d]" /* Topic, partition, broker id. */
 #define KAFKA_ELIGIBLE_MARK "elr"       /* Follows the name of an eligible leader replica. */

@@ -155,20 +155,13 @@ static void stop_yielding(struct kafka_broker *b, struct sim_env *env)
     }
 }
 
-static bool timer_fired(struct kafka_broker *b, struct sim_env *env, uint32_t timer)
-{
-    static void (*const handlers[KAFKA_ZK_TIMERS])(struct kafka_broker *, struct sim_env *) = {
-        [KAFKA_ZK_TIMER_REGISTER] = register_broker,
-        [KAFKA_ZK_TIMER_CAMPAIGN] = stop_yielding,
-        [KAFKA_ZK_TIMER_SHUTDOWN] = try_shutdown,
-        [KAFKA_ZK_TIMER_ISR_CHANGES] = kafka_zk_report_isrs,
-        [KAFKA_ZK_TIMER_HEARTBEAT] = kafka_zk_heartbeat,
-    };
-    if (timer < KAFKA_ZK_TIMERS) {
-        handlers[timer](b, env);
-    }
-    return timer < KAFKA_ZK_TIMERS;
-}
+static void (*const on_timer[KAFKA_ZK_TIMERS])(struct kafka_broker *, struct sim_env *) = {
+    [KAFKA_ZK_TIMER_REGISTER] = register_broker,
+    [KAFKA_ZK_TIMER_CAMPAIGN] = stop_yielding,
+    [KAFKA_ZK_TIMER_SHUTDOWN] = try_shutdown,
+    [KAFKA_ZK_TIMER_ISR_CHANGES] = kafka_zk_report_isrs,
+    [KAFKA_ZK_TIMER_HEARTBEAT] = kafka_zk_heartbeat,
+};
 
 static bool message_came(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
@@ -218,8 +211,9 @@ bool kafka_zk_event(struct kafka_broker *b, struct sim_env *env, const struct si
         handled = true;
     } else if (event->kind == SIM_EVENT_MESSAGE) {
         handled = message_came(b, env, event);
-    } else if (event->kind == SIM_EVENT_TIMER) {
-        handled = timer_fired(b, env, event->timer - z->timers);
+    } else if (event->kind == SIM_EVENT_TIMER && event->timer - z->timers < KAFKA_ZK_TIMERS) {
+        on_timer[event->timer - z->timers](b, env);
+        handled = true;
     } else if (event->kind == SIM_EVENT_COMMAND) {
         handled = command_came(b, env, event->command);
     } else if (event->kind == SIM_EVENT_CLOSED && event->from == z->controller_node) {
