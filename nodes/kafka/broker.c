@@ -87,7 +87,7 @@ void kafka_touch_watermark(struct kafka_broker *b, struct sim_env *env, uint32_t
 {
     struct kafka_slot *slot = kafka_slot(b, partition);
     if (slot && !slot->touched &&
-        node_grow(env, &b->touched, &b->touched_capacity, b->touched_count, sizeof *b->touched)) {
+        KAFKA_GROW(env, b->touched, b->touched_capacity, b->touched_count)) {
         slot->touched = true;
         b->touched[b->touched_count++] = partition;
     }

@@ -66,8 +66,7 @@ void kafka_controller_answer(struct kafka_controller *c, struct sim_env *env, ui
         sim_send_as(env, node, &kafka_protocol, message, out->bytes, out->size);
         return;
     }
-    if (!node_grow(env, &c->deferred, &c->deferred_capacity, c->deferred_count,
-                   sizeof *c->deferred)) {
+    if (!KAFKA_GROW(env, c->deferred, c->deferred_capacity, c->deferred_count)) {
         return;
     }
     uint8_t *bytes = kafka_message_copy(env, out->bytes, out->size).bytes;

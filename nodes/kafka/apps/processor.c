@@ -21,8 +21,7 @@ static void poll_inputs(struct kafka_processor *s, struct sim_env *env)
     s->count = s->sent = 0;
     s->failed = false;
     while (kafka_consumer_poll(&s->consumer, env, &batch)) {
-        for (uint32_t i = 0; i < batch.count && node_grow(env, &s->outputs, &s->capacity, s->count,
-                                                          sizeof *s->outputs);
+        for (uint32_t i = 0; i < batch.count && KAFKA_GROW(env, s->outputs, s->capacity, s->count);
              i++) {
             s->outputs[s->count++] = (struct kafka_output){
                 batch.partition, batch.offset + i, sim_get64(batch.values + 8 * (size_t)i),

@@ -78,7 +78,7 @@ void kafka_restart_fetchers(struct kafka_broker *b, struct sim_env *env)
         struct kafka_slot *slot = b->slots[i];
         if (slot && slot->replica.role == KAFKA_FOLLOWER && slot->replica.leader >= 0) {
             struct kafka_fetcher *f = &b->fetchers[slot->replica.leader];
-            if (node_grow(env, &f->slots, &f->capacity, f->count, sizeof *f->slots)) {
+            if (KAFKA_GROW(env, f->slots, f->capacity, f->count)) {
                 f->slots[f->count++] = slot;
             }
             f->flush = sim_max(f->flush, slot->flush); /* Of records from an earlier leader. */

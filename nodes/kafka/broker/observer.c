@@ -199,7 +199,7 @@ static void take_records(struct kafka_broker *b, struct sim_env *env, struct nod
             continue; /* Roles change only once the initial metadata is complete. */
         }
         if (change.record == KAFKA_RECORD_PARTITION &&
-            node_grow(env, &b->changed, &b->changed_capacity, changed, sizeof *b->changed)) {
+            KAFKA_GROW(env, b->changed, b->changed_capacity, changed)) {
             b->changed[changed++] = change.number;
         } else if (change.record == KAFKA_RECORD_TOPIC) {
             topics_changed = true;

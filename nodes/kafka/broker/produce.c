@@ -177,8 +177,7 @@ static bool is_settled(const struct kafka_broker *b, struct kafka_produce_wait *
 static void wait_for_replicas(struct kafka_broker *b, struct sim_env *env,
                               const struct kafka_produce_wait *wait)
 {
-    if (!node_grow(env, &b->produce_waits, &b->produce_wait_capacity, b->produce_wait_count,
-                   sizeof *b->produce_waits)) {
+    if (!KAFKA_GROW(env, b->produce_waits, b->produce_wait_capacity, b->produce_wait_count)) {
         sim_release(env, wait->parts);
         return;
     }
@@ -217,8 +216,7 @@ static bool take_parts(struct kafka_broker *b, struct sim_env *env, struct node_
 {
     uint32_t capacity = 0;
     bool waits = false;
-    while (node_left(in) > 0 &&
-           node_grow(env, &wait->parts, &capacity, wait->count, sizeof *wait->parts)) {
+    while (node_left(in) > 0 && KAFKA_GROW(env, wait->parts, capacity, wait->count)) {
         struct kafka_batch batch;
         struct kafka_produced *part = &wait->parts[wait->count++];
         *part = (struct kafka_produced){.partition = (uint32_t)kafka_take32(in), .base = -1};

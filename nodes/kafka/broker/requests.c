@@ -41,8 +41,7 @@ static struct kafka_connection *find(const struct kafka_requests *q, uint32_t no
 static struct kafka_connection *connection_of(struct kafka_requests *q, struct sim_env *env,
                                               uint32_t node, enum purpose purpose)
 {
-    return node_grow(env, &q->connections, &q->capacity, PURPOSES * node + purpose,
-                     sizeof *q->connections)
+    return KAFKA_GROW(env, q->connections, q->capacity, PURPOSES * node + purpose)
                ? find(q, node, purpose)
                : NULL;
 }

@@ -47,8 +47,7 @@ void kafka_delete_records(struct kafka_broker *b, struct sim_env *env, struct ka
     kafka_log_raise_start(&slot->replica.log, env, start);
     kafka_confirm_start(b, env, slot);
     sim_log_moved(env, partition);
-    if (node_grow(env, &s->deletions, &s->deletion_capacity, s->deletion_count,
-                  sizeof *s->deletions)) {
+    if (KAFKA_GROW(env, s->deletions, s->deletion_capacity, s->deletion_count)) {
         s->deletions[s->deletion_count++] = (struct kafka_deletion){due_ns, partition, start};
         wake_by(b, env, due_ns);
     }

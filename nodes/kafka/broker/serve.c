@@ -226,7 +226,7 @@ static bool take_request(struct kafka_fetch_wait *wait, struct sim_env *env,
     wait->node = event->from;
     wait->deadline_ns = sim_monotonic_ns(env) + wait->header.wait_ms * SIM_MS;
     wait->count = node_left(&in) / KAFKA_FETCH_PART_BYTES;
-    if (!node_grow(env, &wait->parts, &wait->capacity, wait->count, sizeof *wait->parts)) {
+    if (!KAFKA_GROW(env, wait->parts, wait->capacity, wait->count)) {
         return false;
     }
     wait->partitions = 0;
@@ -238,8 +238,7 @@ static bool take_request(struct kafka_fetch_wait *wait, struct sim_env *env,
 
 void kafka_serve(struct kafka_broker *b, struct sim_env *env, const struct sim_event *event)
 {
-    if (!node_grow(env, &b->fetch_waits, &b->fetch_wait_capacity, b->fetch_wait_count,
-                   sizeof *b->fetch_waits)) {
+    if (!KAFKA_GROW(env, b->fetch_waits, b->fetch_wait_capacity, b->fetch_wait_count)) {
         return;
     }
     struct kafka_fetch_wait *wait = &b->fetch_waits[b->fetch_wait_count];

@@ -85,7 +85,7 @@ static void apply_hold(const struct kafka_hold *hold)
 static __attribute__((noinline)) void hold_watermark(struct kafka_storage *s, struct sim_env *env,
                                                      struct kafka_hold hold)
 {
-    if (node_grow(env, &s->holds, &s->hold_capacity, s->hold_count, sizeof *s->holds)) {
+    if (KAFKA_GROW(env, s->holds, s->hold_capacity, s->hold_count)) {
         s->holds[s->hold_count++] = hold;
         apply_hold(&hold);
     }
@@ -216,7 +216,7 @@ void kafka_save_watermarks(struct kafka_broker *b, struct sim_env *env)
 struct kafka_slot *kafka_open_slot(struct kafka_broker *b, struct sim_env *env, uint32_t partition)
 {
     struct kafka_slot *slot = kafka_slot(b, partition);
-    if (slot || !node_grow(env, &b->slots, &b->slot_capacity, partition, sizeof *b->slots)) {
+    if (slot || !KAFKA_GROW(env, b->slots, b->slot_capacity, partition)) {
         return slot;
     }
     slot = sim_alloc(env, sizeof *slot);

@@ -64,8 +64,7 @@ static void send_sync(struct kafka_member *m, struct sim_env *env, struct node_i
      * gives them one phase for each seed. */
     const uint64_t leader = (uint64_t)kafka_take64(in);
     m->phase_ns = m->generation == 1 ? leader : 0;
-    while (leads && node_left(in) > 0 && !in->bad &&
-           node_grow(env, &list, &capacity, count, sizeof *list)) {
+    while (leads && node_left(in) > 0 && !in->bad && KAFKA_GROW(env, list, capacity, count)) {
         list[count].id = kafka_take64(in);
         list[count++].subscription = kafka_take_subscription(in);
     }

@@ -102,7 +102,7 @@ static bool add_partition(struct kafka_routes *routes, struct sim_env *env, uint
     const struct kafka_span last = list->spans[list->count ? list->count - 1 : 0];
     if ((partition != first &&
          (last.count == 0 || last.first != first || last.first + last.count != partition)) ||
-        !node_grow(env, &routes->list, &routes->capacity, index, sizeof *routes->list)) {
+        !KAFKA_GROW(env, routes->list, routes->capacity, index)) {
         return false;
     }
     if (partition == first && list->count == KAFKA_CLIENT_TOPICS) {

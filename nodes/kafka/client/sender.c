@@ -81,8 +81,7 @@ static void put_batch(struct kafka_producer *p, struct kafka_out *out, struct ka
 static void remember_request(struct kafka_producer *p, struct sim_env *env, uint32_t broker,
                              uint64_t expiry_ns)
 {
-    if (!node_grow(env, &p->requests, &p->request_capacity, p->request_count,
-                   sizeof *p->requests)) {
+    if (!KAFKA_GROW(env, p->requests, p->request_capacity, p->request_count)) {
         return;
     }
     uint64_t deadline_ns = sim_monotonic_ns(env) + kafka_timeout_ns(&p->routes.connections, env);

@@ -9,6 +9,10 @@
 
 #define KAFKA_UNLIMITED INT64_C(9000000000000) /* As milliseconds it fits into nanoseconds. */
 
+/* node_grow() for a typed array, with the size of its elements. */
+#define KAFKA_GROW(env, array, capacity, index)                                                    \
+    node_grow(env, &(array), &(capacity), index, sizeof *(array))
+
 struct kafka_out {
     uint8_t *bytes;
     uint32_t size;

@@ -48,8 +48,7 @@ void kafka_coordinator_send(struct kafka_broker *b, struct sim_env *env, uint32_
     struct kafka_coordinator *c = &b->coordinator;
     if (node != sim_self(env)) {
         kafka_send_and_release(env, node, message, out);
-    } else if (out->bytes &&
-               node_grow(env, &c->own, &c->own_capacity, c->own_count, sizeof *c->own)) {
+    } else if (out->bytes && KAFKA_GROW(env, c->own, c->own_capacity, c->own_count)) {
         /* A direct call would change the arrays that the caller is going through. */
         c->own[c->own_count++] = (struct kafka_deferred){.caller.message = message, .bytes = *out};
         wake_at(b, env, sim_monotonic_ns(env));
@@ -75,8 +74,7 @@ void kafka_reply_committed(const struct kafka_context *x, const struct kafka_cal
                            const struct kafka_out *more)
 {
     struct kafka_coordinator *c = &x->b->coordinator;
-    if (node_grow(x->env, &c->deferred, &c->deferred_capacity, c->deferred_count,
-                  sizeof *c->deferred)) {
+    if (KAFKA_GROW(x->env, c->deferred, c->deferred_capacity, c->deferred_count)) {
         c->deferred[c->deferred_count++] = (struct kafka_deferred){
             .caller = *caller,
             .bytes =
@@ -122,7 +120,7 @@ static struct kafka_journal *open_journal(struct kafka_broker *b, struct sim_env
     struct kafka_journal *j = find_journal(c, partition);
     const struct kafka_slot *slot = kafka_slot(b, partition);
     if (!j && slot && slot->replica.role == KAFKA_LEADER &&
-        node_grow(env, &c->journals, &c->journal_capacity, c->journal_count, sizeof *j)) {
+        KAFKA_GROW(env, c->journals, c->journal_capacity, c->journal_count)) {
         j = &c->journals[c->journal_count++];
         *j = (struct kafka_journal){.partition = partition,
                                     .topic = topic,

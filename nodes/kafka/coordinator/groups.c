@@ -87,7 +87,7 @@ struct kafka_group_member *kafka_group_admit(const struct kafka_context *x, stru
                                                      &subscription->topics);
             m->target = m->revoking = (struct kafka_partitions){{0}};
         }
-    } else if (node_grow(x->env, &g->members, &g->capacity, g->count, sizeof *g->members)) {
+    } else if (KAFKA_GROW(x->env, g->members, g->capacity, g->count)) {
         m = &g->members[g->count++];
         *m = (struct kafka_group_member){0};
     } else {
@@ -147,7 +147,7 @@ static struct kafka_group *group_of(const struct kafka_context *x, uint64_t id)
             return &j->groups[i];
         }
     }
-    if (!node_grow(x->env, &j->groups, &j->group_capacity, j->group_count, sizeof *j->groups)) {
+    if (!KAFKA_GROW(x->env, j->groups, j->group_capacity, j->group_count)) {
         return NULL;
     }
     j->groups[j->group_count] =

@@ -39,7 +39,7 @@ static void await_flush(const struct kafka_context *x, int64_t offset)
     struct kafka_journal *j = x->journal;
     const uint64_t flush = kafka_flush_stored(x->b, x->env);
     if (flush > x->b->storage.flushed &&
-        node_grow(x->env, &j->flushes, &j->flush_capacity, j->flush_count, sizeof *j->flushes)) {
+        KAFKA_GROW(x->env, j->flushes, j->flush_capacity, j->flush_count)) {
         j->flushes[j->flush_count++] = (struct kafka_journal_flush){flush, offset};
     }
 }

@@ -13,7 +13,7 @@ static void set_offset(const struct kafka_context *x, struct kafka_group *g, uin
            (g->offsets[i].partition != partition || g->offsets[i].producer != producer)) {
         i++;
     }
-    if (!node_grow(x->env, &g->offsets, &g->offset_capacity, i, sizeof *g->offsets)) {
+    if (!KAFKA_GROW(x->env, g->offsets, g->offset_capacity, i)) {
         return;
     }
     g->offset_count += i == g->offset_count;

@@ -23,7 +23,7 @@ static struct kafka_txn *txn_of(const struct kafka_context *x, uint64_t id)
             return &j->txns[i];
         }
     }
-    if (!node_grow(x->env, &j->txns, &j->txn_capacity, j->txn_count, sizeof *j->txns)) {
+    if (!KAFKA_GROW(x->env, j->txns, j->txn_capacity, j->txn_count)) {
         return NULL;
     }
     j->txns[j->txn_count] =
@@ -223,8 +223,7 @@ void kafka_txn_replay(const struct kafka_context *x, struct node_in *record)
     }
     while (node_left(record) >= 4 && !record->bad) {
         const uint32_t partition = (uint32_t)kafka_take32(record);
-        if (!kafka_txn_part(t, partition) &&
-            node_grow(x->env, &t->parts, &t->capacity, t->count, sizeof *t->parts)) {
+        if (!kafka_txn_part(t, partition) && KAFKA_GROW(x->env, t->parts, t->capacity, t->count)) {
             t->parts[t->count++] = (struct kafka_txn_partition){.partition = partition};
         }
     }

@@ -185,7 +185,7 @@ void kafka_verify(struct kafka_broker *b, struct sim_env *env, const struct sim_
                                   !kafka_has_bug(b->bugs, KAFKA_M45_HANGING_TXN)));
     if (!verifies) {
         pass_on(b, env, event, KAFKA_NONE);
-    } else if (node_grow(env, &c->held, &c->held_capacity, c->held_count, sizeof *c->held)) {
+    } else if (KAFKA_GROW(env, c->held, c->held_capacity, c->held_count)) {
         producer.number = 0;
         c->held[c->held_count++] =
             (struct kafka_held){.node = event->from,

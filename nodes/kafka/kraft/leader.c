@@ -204,7 +204,7 @@ static void park(struct kafka_quorum *q, struct sim_env *env,
     while (i < q->wait_count && q->waits[i].node != wait->node) {
         i++;
     }
-    if (node_grow(env, &q->waits, &q->wait_capacity, i, sizeof *q->waits)) {
+    if (KAFKA_GROW(env, q->waits, q->wait_capacity, i)) {
         q->wait_count += i == q->wait_count;
         q->waits[i] = *wait;
     }

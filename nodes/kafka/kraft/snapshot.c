@@ -33,7 +33,7 @@ struct records {
 
 static void add(struct records *records, struct sim_env *env, struct kafka_metalog_record record)
 {
-    if (node_grow(env, &records->list, &records->capacity, records->count, sizeof record)) {
+    if (KAFKA_GROW(env, records->list, records->capacity, records->count)) {
         records->list[records->count++] = record;
         records->size_bytes += KAFKA_METALOG_RECORD_HEADER + record.size_bytes;
     }

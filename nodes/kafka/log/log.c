@@ -103,8 +103,7 @@ static __attribute__((noinline)) void take_marker(struct kafka_log *log, struct 
         s->ended_from = s->ended_at >= log->hw ? s->ended_from : s->open_from;
         s->ended_at = batch->base;
         if (kafka_batch_value(batch, 0) == 0 &&
-            node_grow(env, &log->aborted, &log->aborted_capacity, log->aborted_count,
-                      sizeof *log->aborted)) {
+            KAFKA_GROW(env, log->aborted, log->aborted_capacity, log->aborted_count)) {
             log->aborted[log->aborted_count++] =
                 (struct kafka_aborted){s->producer, s->open_from, batch->base};
         }

@@ -13,8 +13,7 @@ struct kafka_sequence *kafka_sequence_of(struct kafka_sequences *sequences, stru
             return &sequences->list[i];
         }
     }
-    if (!node_grow(env, &sequences->list, &sequences->capacity, sequences->count,
-                   sizeof *sequences->list)) {
+    if (!KAFKA_GROW(env, sequences->list, sequences->capacity, sequences->count)) {
         return NULL;
     }
     struct kafka_sequence *added = &sequences->list[sequences->count++];
@@ -37,8 +36,8 @@ void kafka_sequences_release(struct kafka_sequences *sequences, struct sim_env *
 void kafka_sequences_copy(struct kafka_sequences *to, struct sim_env *env,
                           const struct kafka_sequences *from)
 {
-    for (to->count = 0; to->count < from->count &&
-                        node_grow(env, &to->list, &to->capacity, to->count, sizeof *to->list);
+    for (to->count = 0;
+         to->count < from->count && KAFKA_GROW(env, to->list, to->capacity, to->count);
          to->count++) {
         to->list[to->count] = from->list[to->count];
     }

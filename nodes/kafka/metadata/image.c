@@ -105,7 +105,7 @@ static bool apply_broker(struct kafka_image *image, int64_t offset, uint32_t bro
 static void apply_topic(struct kafka_image *image, struct sim_env *env, uint32_t number,
                         struct node_in *in)
 {
-    if (!node_grow(env, &image->topics, &image->topic_capacity, number, sizeof *image->topics)) {
+    if (!KAFKA_GROW(env, image->topics, image->topic_capacity, number)) {
         return;
     }
     struct kafka_topic *topic = &image->topics[number];
@@ -147,8 +147,7 @@ void kafka_partition_read(struct node_in *in, struct kafka_partition_info *p)
 static void apply_partition(struct kafka_image *image, struct sim_env *env, uint32_t number,
                             struct node_in *in)
 {
-    if (!node_grow(env, &image->partitions, &image->partition_capacity, number,
-                   sizeof *image->partitions)) {
+    if (!KAFKA_GROW(env, image->partitions, image->partition_capacity, number)) {
         return;
     }
     kafka_partition_read(in, &image->partitions[number]);

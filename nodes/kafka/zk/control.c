@@ -18,7 +18,7 @@ void kafka_zk_adopt(struct kafka_broker *b, struct sim_env *env, struct zk_bytes
     /* A repetition must not cancel an ISR change that is in flight (KAFKA-12686). */
     if (number >= b->image.partition_count ||
         (slot && state.partition_epoch <= slot->replica.partition_epoch) ||
-        !node_grow(env, &z->partitions, &z->partition_capacity, number, sizeof *z->partitions)) {
+        !KAFKA_GROW(env, z->partitions, z->partition_capacity, number)) {
         return;
     }
     b->image.partitions[number] = z->partitions[number].state = state;

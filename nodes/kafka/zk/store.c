@@ -20,7 +20,7 @@ static struct kafka_change cache(struct kafka_zk_store *s, struct sim_env *env,
 {
     const struct kafka_change change = kafka_image_apply(&s->image, env, 0, record.at, record.size);
     if (change.record == KAFKA_RECORD_PARTITION &&
-        node_grow(env, &s->stats, &s->stat_capacity, change.number, sizeof *s->stats)) {
+        KAFKA_GROW(env, s->stats, s->stat_capacity, change.number)) {
         s->stats[change.number] = *stat;
     }
     return change;

@@ -104,9 +104,8 @@ void kafka_zk_copy_topics(struct kafka_image *to, struct sim_env *env,
 {
     to->topic_count = to->partition_count = 0;
     if (from->partition_count > 0 &&
-        node_grow(env, &to->topics, &to->topic_capacity, from->topic_count, sizeof *to->topics) &&
-        node_grow(env, &to->partitions, &to->partition_capacity, from->partition_count,
-                  sizeof *to->partitions)) {
+        KAFKA_GROW(env, to->topics, to->topic_capacity, from->topic_count) &&
+        KAFKA_GROW(env, to->partitions, to->partition_capacity, from->partition_count)) {
         to->topic_count = from->topic_count;
         to->partition_count = from->partition_count;
         memcpy(to->topics, from->topics, to->topic_count * sizeof *to->topics);
