@@ -102,8 +102,7 @@ enum sim_status sim_disk_do_write(struct sim_disk *disk, uint32_t file, uint64_t
         assert(position >= cached->begin);
         assert(position <= disk_image_end(cached));
     }
-    const bool fails = sim_rng_chance(&disk->rng, disk->knobs->write_error_ppm);
-    if (fails) {
+    if (sim_rng_chance(&disk->rng, disk->knobs->write_error_ppm)) {
         return SIM_EIO;
     }
     const struct disk_blob *old = disk_image_get(cached, position);

@@ -88,8 +88,3 @@ void sim_world_guard(struct sim_world *world)
         stalled(world);
     }
 }
-
-const char *sim_world_stalled(const struct sim_world *world)
-{
-    return world->stall.over ? world->stall.words : NULL;
-}

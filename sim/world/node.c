@@ -294,18 +294,16 @@ enum sim_status sim_disk_write_padded(struct sim_env *env, uint32_t file, uint64
 void sim_disk_truncate(struct sim_env *env, uint32_t file, uint64_t from)
 {
     sim_faults_call(env, SIM_CALL_TRUNCATE, false, file);
-    if (sim_disk_do_truncate(env->disk, file, from) != SIM_OK) {
-        env->world->out_of_memory = true;
-    }
+    const enum sim_status status = sim_disk_do_truncate(env->disk, file, from);
+    env->world->out_of_memory |= status != SIM_OK;
     sim_faults_call(env, SIM_CALL_TRUNCATE, true, file);
 }
 
 void sim_disk_discard(struct sim_env *env, uint32_t file, uint64_t before)
 {
     sim_faults_call(env, SIM_CALL_REMOVE, false, file);
-    if (sim_disk_do_discard(env->disk, file, before) != SIM_OK) {
-        env->world->out_of_memory = true;
-    }
+    const enum sim_status status = sim_disk_do_discard(env->disk, file, before);
+    env->world->out_of_memory |= status != SIM_OK;
     sim_faults_call(env, SIM_CALL_REMOVE, true, file);
 }
 
@@ -317,9 +315,8 @@ bool sim_disk_can_swap(const struct sim_env *env, uint32_t file, uint64_t before
 void sim_disk_swap(struct sim_env *env, uint32_t file, uint64_t before,
                    const struct sim_disk_record *records, uint32_t count)
 {
-    if (sim_disk_do_swap(env->disk, file, before, records, count) != SIM_OK) {
-        env->world->out_of_memory = true;
-    }
+    const enum sim_status status = sim_disk_do_swap(env->disk, file, before, records, count);
+    env->world->out_of_memory |= status != SIM_OK;
 }
 
 void sim_disk_sync(struct sim_env *env, uint64_t token)

@@ -79,7 +79,7 @@ static int32_t draw_drift(const struct sim_world *world, const struct sim_plan_n
 }
 
 /* The tables of a server, as long as its kind needs them. */
-static bool node_tables(struct sim_world *world, struct sim_env *env)
+static void node_tables(struct sim_world *world, struct sim_env *env)
 {
     const struct sim_node_kind *kind = env->kind;
     const size_t settings_bytes = kind->setting_count * sizeof *env->settings;
@@ -96,8 +96,9 @@ static bool node_tables(struct sim_world *world, struct sim_env *env)
     env->disk = sim_disk_new(world->arena, disk_stream(world, env), env->id, tell_durable, world);
     if (world->out_of_memory || !env->disk || !sim_host_timers_reset(world, env)) {
         world->out_of_memory = true;
-        return false;
+        return;
     }
+    sim_disk_set_knobs(env->disk, &env->disk_knobs);
     for (uint32_t i = 0; kind->protocols && kind->protocols[i]; i++) {
         env->protocols[i] = sim_protocol_first(world->plan, kind->protocols[i]);
     }
@@ -105,7 +106,6 @@ static bool node_tables(struct sim_world *world, struct sim_env *env)
         memcpy(env->settings, env->plan->settings, settings_bytes);
         memset(env->setting_owner, 0xff, kind->setting_count * sizeof *env->setting_owner);
     }
-    return true;
 }
 
 static void node_init(struct sim_world *world, uint32_t id)
@@ -129,11 +129,8 @@ static void node_init(struct sim_world *world, uint32_t id)
         return;
     }
     env->leader_value = sim_leader_value(plan->kind);
-    if (!node_tables(world, env)) {
-        return;
-    }
-    sim_disk_set_knobs(env->disk, &env->disk_knobs);
-    if (!env->absent) {
+    node_tables(world, env);
+    if (!world->out_of_memory && !env->absent) {
         sim_world_push(world, 0, SIM_PEND_BOOT, id, 0, 0);
     }
 }
@@ -155,11 +152,9 @@ static void world_fill(struct sim_world *world)
     for (uint32_t id = 0; id < world->node_count && !world->out_of_memory; id++) {
         node_init(world, id);
     }
-    if (world->out_of_memory) {
-        return;
-    }
-    if (!sim_leadership_init(world) || !sim_checks_init(world) || !sim_bounds_init(world) ||
-        sim_faults_init(world) != SIM_OK || sim_clients_init(world) != SIM_OK) {
+    if (world->out_of_memory || !sim_leadership_init(world) || !sim_checks_init(world) ||
+        !sim_bounds_init(world) || sim_faults_init(world) != SIM_OK ||
+        sim_clients_init(world) != SIM_OK) {
         world->out_of_memory = true;
         return;
     }
@@ -261,14 +256,19 @@ static void judge_progress(struct sim_world *world)
     }
 }
 
+static void finish(struct sim_world *world)
+{
+    sim_clients_finish(world);
+    sim_checks_finish(world);
+    world->ended = true;
+}
+
 static void world_end(struct sim_world *world)
 {
     if (world->phase >= 1) {
         judge_progress(world);
     }
-    sim_clients_finish(world);
-    sim_checks_finish(world);
-    world->ended = true;
+    finish(world);
 }
 
 /* While progress is demanded (phase 1), the world checks LOOKS times that the healed nodes are
@@ -362,10 +362,7 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
     case SIM_PEND_BOOT:
         sim_host_boot(world, event->target);
         break;
-    case SIM_PEND_RESUME:
-        if (world->nodes[event->target].pause_generation == event->data) {
-            sim_host_resume(world, event->target);
-        }
+    case SIM_PEND_RESUME: /* Only in a node's run queue. */
         break;
     case SIM_PEND_CLOCK:
         sim_host_clock_sync(world, event);
@@ -412,9 +409,7 @@ void sim_world_cut_short(struct sim_world *world)
         return;
     }
     world->cut_short = true;
-    sim_clients_finish(world);
-    sim_checks_finish(world);
-    world->ended = true;
+    finish(world);
 }
 
 void sim_world_close(struct sim_world *world)
@@ -492,9 +487,7 @@ void sim_world_fail(struct sim_world *world, const char *why)
     sim_checks_node_failed(world->nodes[world->current].checks, world->current,
                            world->last_words[0] ? world->last_words : why);
     world->current = SIM_NOBODY;
-    sim_clients_finish(world);
-    sim_checks_finish(world);
-    world->ended = true;
+    finish(world);
 }
 
 /* ---- Looking --------------------------------------------------------------------------- */

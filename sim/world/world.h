@@ -48,9 +48,6 @@ enum sim_stop sim_world_run(struct sim_world *world, uint64_t until_ns);
  * its progress. This adds no cost per event, unlike a time to stop at. */
 enum sim_stop sim_world_run_piece(struct sim_world *world, uint64_t until_ns);
 
-/* After SIM_STOP_STALLED: a text with the time and the events that repeat. Else NULL. */
-const char *sim_world_stalled(const struct sim_world *world);
-
 /* End the run now, between two calls of sim_world_run(): violated checks stay violated, and the
  * verdicts of all others are unknown. No effect after the end of a run. */
 void sim_world_cut_short(struct sim_world *world);

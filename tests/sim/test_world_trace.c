@@ -168,8 +168,8 @@ Test(world, time_that_does_not_advance_ends_a_run)
     stage_watch = answer;
     stage_begin(&s, 1);
     cr_expect_eq(sim_world_run(s.world, SIM_NEVER), SIM_STOP_STALLED);
-    const char *words = sim_world_stalled(s.world);
-    cr_assert_not_null(words);
+    char words[SIM_DETAIL_MAX];
+    sim_world_stop_text(s.world, words);
     cr_expect(strstr(words, "virtual time does not advance"), "%s", words);
     cr_expect(strstr(words, " at 0.010000000 s; "), "%s", words);
     cr_expect(strstr(words, "n0 sends n1 "), "%s", words);
