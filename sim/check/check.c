@@ -7,16 +7,6 @@
 
 /* ---- Set-up ----------------------------------------------------------------------------- */
 
-static uint64_t enabled_of(const struct sim_plan *plan, uint32_t group)
-{
-    uint64_t enabled = 0;
-    for (uint32_t i = 0; i < plan->check_count; i++) {
-        const struct sim_plan_check *c = &plan->checks[i];
-        enabled |= c->group == group && c->check < SIM_CHECK_COUNT ? SIM_CHECK_BIT(c->check) : 0;
-    }
-    return enabled;
-}
-
 static bool add_node(struct sim_checks *checks, struct sim_env *env)
 {
     struct sim_world *world = checks->world;
@@ -40,12 +30,18 @@ static bool add_group(struct sim_checks *checks)
 {
     struct sim_world *world = checks->world;
     const struct sim_plan_group *plan = &world->plan->groups[checks->number];
-    checks->enabled = checks->watching = enabled_of(world->plan, checks->number);
     checks->group.first_node = plan->first_node;
     checks->group.node_count = plan->node_count;
     for (uint32_t i = 0; i < SIM_CHECK_COUNT; i++) {
         checks->states[i].verdict = SIM_VACUOUS;
     }
+    for (uint32_t i = 0; i < world->plan->check_count; i++) {
+        const struct sim_plan_check *c = &world->plan->checks[i];
+        if (c->group == checks->number && c->check < SIM_CHECK_COUNT) {
+            checks->enabled |= SIM_CHECK_BIT(c->check);
+        }
+    }
+    checks->watching = checks->enabled;
     for (uint32_t i = 0; i < plan->node_count; i++) {
         assert(plan->first_node + i < checks->node_count);
         if (!add_node(checks, &world->nodes[plan->first_node + i])) {
@@ -109,6 +105,9 @@ void sim_check_latch(struct sim_checks *checks, uint32_t check, struct sim_check
                      uint32_t node, uint64_t at_ns, uint64_t event)
 {
     struct sim_world *world = checks->world;
+    if (check < SIM_CHECK_COUNT) {
+        checks->watching &= ~SIM_CHECK_BIT(check);
+    }
     state->violated = true;
     if (world->named_at == world->trace.count) {
         state->nodes = world->named;
@@ -121,13 +120,6 @@ void sim_check_latch(struct sim_checks *checks, uint32_t check, struct sim_check
     sim_world_record(world, SIM_REC_VIOLATION, node, SIM_NOBODY, check, 0, event, checks->number);
 }
 
-static void latch(struct sim_checks *checks, uint32_t check, uint32_t node, uint64_t at_ns,
-                  uint64_t event)
-{
-    checks->watching &= ~SIM_CHECK_BIT(check);
-    sim_check_latch(checks, check, &checks->states[check], node, at_ns, event);
-}
-
 static void violate(struct sim_checks *checks, uint32_t check, uint32_t node, uint64_t at_ns,
                     uint64_t event, const char *format, va_list arguments)
 {
@@ -136,7 +128,7 @@ static void violate(struct sim_checks *checks, uint32_t check, uint32_t node, ui
     if (sim_check_watched(checks, check) && !checks->world->out_of_memory) {
         state->exercised += state->exercised == 0;
         vsnprintf(state->detail, sizeof state->detail, format, arguments);
-        latch(checks, check, node, at_ns, event);
+        sim_check_latch(checks, check, state, node, at_ns, event);
     }
     sim_check_forget_names(checks);
 }
@@ -174,7 +166,7 @@ void sim_check_judge(struct sim_checks *checks, uint32_t check, uint32_t verdict
     snprintf(state->detail, sizeof state->detail, "%s", detail);
     const bool bad = verdict == SIM_STUCK || verdict == SIM_VIOLATED;
     if (bad && sim_check_watched(checks, check)) {
-        latch(checks, check, SIM_NOBODY, checks->world->now_ns, 0);
+        sim_check_latch(checks, check, state, SIM_NOBODY, checks->world->now_ns, 0);
     }
     state->violated = bad;
     sim_check_forget_names(checks);

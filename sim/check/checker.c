@@ -4,6 +4,7 @@
 #include "sim/check/figure.h"
 #include "sim/check/ghost.h"
 #include "sim/load.h"
+#include "sim/plan/configuration.h"
 #include "sim/plan/product.h"
 #include "sim/world/inspect.h"
 
@@ -30,13 +31,9 @@ struct sim_checker {
 static void find_named_groups(struct sim_checks *checks)
 {
     struct sim_world *world = checks->world;
-    const struct sim_env *env = &world->nodes[checks->group.first_node];
     checks->hears = sim_world_alloc(world, world->plan->group_count * sizeof *checks->hears);
-    for (uint32_t i = 0; checks->hears && i < env->kind->setting_count; i++) {
-        const int64_t group = env->plan->settings[i].low;
-        if (env->kind->settings[i].type == SIM_SETTING_GROUP && group >= 0) {
-            checks->hears[group] = group != checks->number;
-        }
+    for (uint32_t g = 0; checks->hears && g < world->plan->group_count; g++) {
+        checks->hears[g] = g != checks->number && sim_group_names(world->plan, checks->number, g);
     }
 }
 
@@ -474,11 +471,10 @@ int64_t sim_checker_setting_named(const struct sim_checker *checker, const char 
 {
     const struct sim_plan *plan = checker->checks->world->plan;
     for (uint32_t g = 0; g < plan->group_count; g++) {
-        const struct sim_plan_node *node = &plan->nodes[plan->groups[g].first_node];
-        for (uint32_t i = 0; i < node->kind->setting_count; i++) {
-            if (strcmp(node->kind->settings[i].name, name) == 0 && is_near(checker, g)) {
-                return node->settings[i].low;
-            }
+        const struct sim_plan_node *node = sim_group_node(plan, g);
+        const uint32_t setting = sim_setting_named(node->kind, name);
+        if (setting != SIM_NOBODY && is_near(checker, g)) {
+            return node->settings[setting].low;
         }
     }
     return fallback;

@@ -65,13 +65,10 @@ static uint64_t digest_of(const struct sim_checks *checks, uint32_t node)
 
 static void group_begin(struct sim_convergence *g, struct sim_checks *checks)
 {
-    const uint32_t number = checks->number;
-    *g = (struct sim_convergence){.checks = checks,
-                                  .number = number,
-                                  .first = SIM_NOBODY,
-                                  .settled = checks->world->phase == 2};
+    *g = (struct sim_convergence){
+        .checks = checks, .first = SIM_NOBODY, .settled = checks->world->phase == 2};
     struct sim_voter_sets sets;
-    sim_group_voters(checks->world, number, &sets);
+    sim_group_voters(checks->world, checks->number, &sets);
     for (uint32_t i = 0; i < sets.counts[0]; i++) {
         const uint32_t node = sets.nodes[0][i];
         if (replica_of(checks, node)) {
@@ -123,9 +120,7 @@ bool sim_convergence_collect(struct sim_convergence *g, uint32_t side, uint32_t 
         replica->item(state, i, &g->items[side][g->item_count[side]]);
         g->item_count[side] += !is_empty(&g->items[side][g->item_count[side]]);
     }
-    if (g->items[side]) {
-        sim_sort(g->items[side], g->item_count[side], sizeof *g->items[side], compare_items);
-    }
+    sim_sort(g->items[side], g->item_count[side], sizeof *g->items[side], compare_items);
     return g->items[side] != NULL;
 }
 

@@ -34,7 +34,8 @@ bool sim_convergence_attempts(struct sim_convergence *g)
         const struct sim_history_row *row = &world->history[i];
         struct sim_part part;
         for (uint32_t p = 0;
-             row->group == g->number && sim_operation_part(&row->operation, p, &part); p++) {
+             row->group == g->checks->number && sim_operation_part(&row->operation, p, &part);
+             p++) {
             const uint32_t object = sim_function_object(part.function);
             if (!sim_function_reads(part.function) &&
                 (object == SIM_OBJECT_REGISTER || object == SIM_OBJECT_LIST)) {
@@ -43,9 +44,7 @@ bool sim_convergence_attempts(struct sim_convergence *g)
             }
         }
     }
-    if (g->attempts) {
-        sim_sort(g->attempts, g->attempt_count, sizeof *g->attempts, compare_attempts);
-    }
+    sim_sort(g->attempts, g->attempt_count, sizeof *g->attempts, compare_attempts);
     return g->attempts != NULL;
 }
 

@@ -14,7 +14,6 @@ struct sim_attempt { /* A write or an append of a client. */
 
 struct sim_convergence { /* At the end of the run, or when it might be. */
     struct sim_checks *checks;
-    uint32_t number;
     uint32_t members[SIM_NODES_MAX]; /* Present replicas of the configuration in force. */
     uint32_t member_count;
     uint32_t first; /* The member that has applied most; SIM_NOBODY if there is none. */

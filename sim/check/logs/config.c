@@ -87,10 +87,8 @@ bool sim_ghost_copy_voters(struct sim_world *world, struct sim_ghost_voters to[2
 static bool entry_of(const struct sim_ghost_node *ghost, const void *state,
                      const struct sim_view *view, uint64_t index, struct sim_entry_id *id)
 {
-    if (ghost->consensus->entry(state, index, id)) {
-        return true;
-    }
-    return index <= view->snapshot_index && sim_ghost_decided(ghost->group, index, id);
+    return ghost->consensus->entry(state, index, id) ||
+           (index <= view->snapshot_index && sim_ghost_decided(ghost->group, index, id));
 }
 
 static struct sim_ghost_config *find_config(const struct sim_ghost_group *group, uint64_t index,

@@ -172,9 +172,7 @@ static bool keeps_page(struct sim_checks *checks, struct sim_ghost_slot *slot)
             discarded->acked_id = (struct sim_entry_id){known->decided_term, known->decided_digest};
         }
     }
-    if (page->number >= discarded->page_end) {
-        discarded->page_end = page->number + 1;
-    }
+    discarded->page_end = sim_max(discarded->page_end, page->number + 1);
     sim_arena_release(checks->world->arena, page, sizeof *page);
     return false;
 }
