@@ -109,10 +109,8 @@ uint32_t sim_codec_array(struct sim_codec *c, void *array_pointer, uint32_t *cou
     if (*count > limit || *count > (c->size - c->at) / encoded_min) {
         sim_codec_fail(c, SIM_EINVAL);
     }
-    if (c->status != SIM_OK) {
+    if (c->status != SIM_OK || *count == 0) {
         *count = 0;
-    }
-    if (*count == 0) {
         return 0;
     }
     void *array = calloc(*count, element_bytes);

@@ -116,16 +116,8 @@ bool sim_selector_is_place(uint32_t kind)
 
 bool sim_selector_moves(uint32_t kind)
 {
-    switch (kind) {
-    case SIM_SELECT_LEADER:
-    case SIM_SELECT_FOLLOWER:
-    case SIM_SELECT_ANY:
-    case SIM_SELECT_FOLLOWERS:
-    case SIM_SELECT_MINORITY:
-        return true;
-    default:
-        return false;
-    }
+    return kind == SIM_SELECT_LEADER || kind == SIM_SELECT_FOLLOWER || kind == SIM_SELECT_ANY ||
+           kind == SIM_SELECT_FOLLOWERS || kind == SIM_SELECT_MINORITY;
 }
 
 int64_t sim_leader_value(const struct sim_node_kind *kind)

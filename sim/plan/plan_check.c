@@ -9,16 +9,6 @@ static bool is_name(const char *name)
     return end && end != name;
 }
 
-static uint32_t server_count(const struct sim_plan *plan)
-{
-    uint32_t count = plan->node_count;
-    for (uint32_t i = 0; i < plan->workload_count; i++) {
-        count -=
-            plan->workloads[i].client_count; /* In range, because an earlier check ensures it. */
-    }
-    return count;
-}
-
 static bool selection_is_good(const struct sim_plan *plan, const struct sim_selection *selection,
                               bool may_move)
 {
@@ -225,19 +215,9 @@ static const struct sim_node_kind *only_kind(const struct sim_plan *plan, uint32
     return kind;
 }
 
-static bool has_setting(const struct sim_node_kind *kind, uint32_t setting)
-{
-    return kind && setting < kind->setting_count;
-}
-
 static bool has_command(const struct sim_node_kind *kind, uint32_t command)
 {
     return kind && command < sim_name_count(kind->commands);
-}
-
-static bool condition_is_good(const struct sim_condition *when)
-{
-    return !when->present || (when->kind && when->fact < when->kind->fact_count);
 }
 
 /* Does the item that an argument of a fault refers to exist? */
@@ -249,9 +229,10 @@ static bool argument_is_good(const struct sim_plan *plan, uint32_t servers,
         return sim_knob_get(k, f) < plan->zone_count;
     case SIM_KNOB_COMMAND:
         return has_command(only_kind(plan, servers, &f->targets), f->index);
-    case SIM_KNOB_SETTING:
-        return has_setting(only_kind(plan, servers, &f->targets), f->index) &&
-               f->value.low <= f->value.high;
+    case SIM_KNOB_SETTING: {
+        const struct sim_node_kind *kind = only_kind(plan, servers, &f->targets);
+        return kind && f->index < kind->setting_count && f->value.low <= f->value.high;
+    }
     default: /* Administrators and nodes are checked for every fault. */
         return true;
     }
@@ -295,7 +276,7 @@ static const char *faults_problem(const struct sim_plan *plan, uint32_t servers)
              !memchr(f->tie.file, '\0', sizeof f->tie.file))) {
             return "a fault is tied to a call that it cannot wait for";
         }
-        if (!condition_is_good(&f->when)) {
+        if (f->when.present && (!f->when.kind || f->when.fact >= f->when.kind->fact_count)) {
             return "a fault waits for a fact that no node publishes";
         }
         if (f->administrator != SIM_NOBODY && f->administrator >= plan->administrator_count) {
@@ -375,7 +356,8 @@ static const char *zones_problem(const struct sim_plan *plan)
     return NULL;
 }
 
-static const char *sizes_problem(const struct sim_plan *plan)
+/* Also counts the servers. */
+static const char *sizes_problem(const struct sim_plan *plan, uint32_t *servers)
 {
     if (plan->duration_ns == 0 || !time_is_good(plan->duration_ns) ||
         !time_is_good(plan->settle_ns)) {
@@ -396,6 +378,7 @@ static const char *sizes_problem(const struct sim_plan *plan)
     for (uint32_t i = 0; i < plan->workload_count; i++) {
         clients += plan->workloads[i].client_count;
     }
+    *servers = plan->node_count - (uint32_t)clients;
     return clients < plan->node_count ? NULL : "the workloads use more clients than exist";
 }
 
@@ -418,12 +401,9 @@ static const char *checks_problem(const struct sim_plan *plan)
 
 const char *sim_plan_problem(const struct sim_plan *plan)
 {
-    const char *problem = sizes_problem(plan);
-    if (problem) {
-        return problem;
-    }
-    const uint32_t servers = server_count(plan);
-    problem = zones_problem(plan);
+    uint32_t servers = 0;
+    const char *problem = sizes_problem(plan, &servers);
+    problem = problem ? problem : zones_problem(plan);
     problem = problem ? problem : nodes_problem(plan, servers);
     problem = problem ? problem : groups_problem(plan, servers);
     problem = problem ? problem : workloads_problem(plan, servers);

@@ -15,6 +15,9 @@
 #define MAGIC_16 UINT64_C(0x104e414c504c4146)
 #define MAGIC_4 UINT64_C(0x044e414c504c4146)
 
+#define IO_ARRAY(c, array, count, limit, encoded_min)                                              \
+    sim_codec_array(c, &(array), &(count), limit, sizeof *(array), encoded_min)
+
 void sim_io_dist(struct sim_codec *c, struct sim_dist *dist)
 {
     sim_codec_u32(c, &dist->kind);
@@ -235,58 +238,51 @@ void sim_io_sizes(struct sim_codec *c, struct sim_plan *plan)
     plan->memory_bytes = (size_t)memory_bytes;
 }
 
+/* A table with a value for each pair of zones. */
+static void io_pairs(struct sim_codec *c, uint64_t **table, uint32_t pairs)
+{
+    uint32_t count = pairs;
+    if (sim_codec_array(c, table, &count, pairs, sizeof **table, 8) != pairs) {
+        sim_codec_fail(c, SIM_EINVAL);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        sim_codec_u64(c, &(*table)[i]);
+    }
+}
+
 static void io_zones(struct sim_codec *c, struct sim_plan *plan)
 {
-    uint32_t count = sim_codec_array(c, &plan->regions, &plan->region_count, SIM_ZONES_MAX,
-                                     sizeof *plan->regions, 1);
+    uint32_t count = IO_ARRAY(c, plan->regions, plan->region_count, SIM_ZONES_MAX, 1);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->regions[i]);
     }
-    count =
-        sim_codec_array(c, &plan->zones, &plan->zone_count, SIM_ZONES_MAX, sizeof *plan->zones, 5);
+    count = IO_ARRAY(c, plan->zones, plan->zone_count, SIM_ZONES_MAX, 5);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->zones[i].name);
         sim_codec_u32(c, &plan->zones[i].region);
     }
-    uint32_t pairs = plan->zone_count * plan->zone_count;
-    const uint32_t expected = pairs;
-    pairs = sim_codec_array(c, &plan->base_ns, &pairs, expected, sizeof *plan->base_ns, 8);
-    for (uint32_t i = 0; i < pairs; i++) {
-        sim_codec_u64(c, &plan->base_ns[i]);
-    }
-    uint32_t prices = expected;
-    prices = sim_codec_array(c, &plan->price_nano_per_gb, &prices, expected,
-                             sizeof *plan->price_nano_per_gb, 8);
-    for (uint32_t i = 0; i < prices; i++) {
-        sim_codec_u64(c, &plan->price_nano_per_gb[i]);
-    }
-    if (pairs != expected || prices != expected) {
-        sim_codec_fail(c, SIM_EINVAL);
-    }
+    io_pairs(c, &plan->base_ns, count * count);
+    io_pairs(c, &plan->price_nano_per_gb, count * count);
 }
 
 static void io_members(struct sim_codec *c, struct sim_plan *plan,
                        const struct sim_io_format *format)
 {
-    uint32_t count = sim_codec_array(c, &plan->groups, &plan->group_count, SIM_NODES_MAX,
-                                     sizeof *plan->groups, 9);
+    uint32_t count = IO_ARRAY(c, plan->groups, plan->group_count, SIM_NODES_MAX, 9);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->groups[i].name);
         sim_codec_u32(c, &plan->groups[i].first_node);
         sim_codec_u32(c, &plan->groups[i].node_count);
     }
-    count = sim_codec_array(c, &plan->nodes, &plan->node_count, SIM_NODES_MAX, sizeof *plan->nodes,
-                            200);
+    count = IO_ARRAY(c, plan->nodes, plan->node_count, SIM_NODES_MAX, 200);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_node(c, &plan->nodes[i], format);
     }
-    count = sim_codec_array(c, &plan->workloads, &plan->workload_count, SIM_NODES_MAX,
-                            sizeof *plan->workloads, 100);
+    count = IO_ARRAY(c, plan->workloads, plan->workload_count, SIM_NODES_MAX, 100);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         format->workload(c, &plan->workloads[i]);
     }
-    count = sim_codec_array(c, &plan->script, &plan->script_count, SIM_SCRIPT_MAX,
-                            sizeof *plan->script, 44);
+    count = IO_ARRAY(c, plan->script, plan->script_count, SIM_SCRIPT_MAX, 44);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_step(c, &plan->script[i]);
     }
@@ -294,31 +290,26 @@ static void io_members(struct sim_codec *c, struct sim_plan *plan,
 
 static void io_rules(struct sim_codec *c, struct sim_plan *plan, const struct sim_io_format *format)
 {
-    uint32_t count = sim_codec_array(c, &plan->links, &plan->link_count, SIM_LINK_RULES_MAX,
-                                     sizeof *plan->links, 100);
+    uint32_t count = IO_ARRAY(c, plan->links, plan->link_count, SIM_LINK_RULES_MAX, 100);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_selection(c, &plan->links[i].from);
         io_selection(c, &plan->links[i].to);
         sim_codec_bool(c, &plan->links[i].both_ways);
         format->link(c, &plan->links[i].change);
     }
-    count = sim_codec_array(c, &plan->administrators, &plan->administrator_count,
-                            SIM_ADMINISTRATORS_MAX, sizeof *plan->administrators, 1);
+    count = IO_ARRAY(c, plan->administrators, plan->administrator_count, SIM_ADMINISTRATORS_MAX, 1);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_name(c, plan->administrators[i]);
     }
-    count = sim_codec_array(c, &plan->faults, &plan->fault_count, SIM_FAULTS_MAX,
-                            sizeof *plan->faults, 50);
+    count = IO_ARRAY(c, plan->faults, plan->fault_count, SIM_FAULTS_MAX, 50);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_fault(c, &plan->faults[i], format);
     }
-    count = sim_codec_array(c, &plan->swarm, &plan->swarm_count, SIM_SWARM_RULES_MAX,
-                            sizeof *plan->swarm, 100);
+    count = IO_ARRAY(c, plan->swarm, plan->swarm_count, SIM_SWARM_RULES_MAX, 100);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         format->swarm(c, &plan->swarm[i]);
     }
-    count =
-        sim_codec_array(c, &plan->fates, &plan->fate_count, SIM_FATES_MAX, sizeof *plan->fates, 32);
+    count = IO_ARRAY(c, plan->fates, plan->fate_count, SIM_FATES_MAX, 32);
     for (uint32_t i = 0; i < count && c->status == SIM_OK; i++) {
         io_fate(c, &plan->fates[i]);
     }
@@ -333,8 +324,7 @@ void sim_io_arrays(struct sim_codec *c, struct sim_plan *plan, const struct sim_
 
 static void io_checks(struct sim_codec *c, struct sim_plan *plan)
 {
-    const uint32_t count =
-        sim_codec_array(c, &plan->checks, &plan->check_count, UINT32_MAX, sizeof *plan->checks, 24);
+    const uint32_t count = IO_ARRAY(c, plan->checks, plan->check_count, UINT32_MAX, 24);
     for (uint32_t i = 0; i < count; i++) {
         sim_codec_u32(c, &plan->checks[i].group);
         sim_codec_u32(c, &plan->checks[i].check);
@@ -347,8 +337,7 @@ static void io_checks(struct sim_codec *c, struct sim_plan *plan)
 
 static void io_texts(struct sim_codec *c, struct sim_plan *plan)
 {
-    const uint32_t count =
-        sim_codec_array(c, &plan->texts, &plan->text_count, SIM_TEXTS_MAX, sizeof *plan->texts, 4);
+    const uint32_t count = IO_ARRAY(c, plan->texts, plan->text_count, SIM_TEXTS_MAX, 4);
     for (uint32_t i = 0; i < count; i++) {
         uint32_t size_bytes = sim_codec_reads(c) ? 0 : (uint32_t)strlen(plan->texts[i]) + 1;
         if (sim_codec_array(c, &plan->texts[i], &size_bytes, SIM_TEXT_MAX, 1, 1) == 0) {
