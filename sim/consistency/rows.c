@@ -25,20 +25,17 @@ struct builder {
     bool no_memory;
 };
 
-/* A value that the run calls 0 is absent. */
-static uint32_t value_of(struct builder *b, uint64_t value)
+static uint32_t integer_of(struct builder *b, uint64_t integer)
 {
-    const uint32_t number =
-        value == 0 ? SIM_VALUE_NIL : sim_history_integer(b->history, (int64_t)value);
+    const uint32_t number = sim_history_integer(b->history, (int64_t)integer);
     b->no_memory |= number == SIM_HISTORY_NOTHING;
     return number;
 }
 
-static uint32_t key_of(struct builder *b, uint64_t key)
+/* A value that the run calls 0 is absent. */
+static uint32_t value_of(struct builder *b, uint64_t value)
 {
-    const uint32_t number = sim_history_integer(b->history, (int64_t)key);
-    b->no_memory |= number == SIM_HISTORY_NOTHING;
-    return number;
+    return value == 0 ? SIM_VALUE_NIL : integer_of(b, value);
 }
 
 /* A compare-and-set that a server rejected because the register held another value. */
@@ -103,7 +100,7 @@ static void begin(struct builder *b, size_t at)
             opened->count == 0 ? b->processes[row->operation.client] : b->next_process++;
         struct sim_history_operation o = {
             .process = sim_history_process(b->history, name),
-            .key = key_of(b, part.key),
+            .key = integer_of(b, part.key),
             .value = sim_function_reads(part.function) ? SIM_VALUE_NIL : value_of(b, part.value),
             .expected = part.function == SIM_CAS ? value_of(b, row->operation.expected) : 0,
             .action =
@@ -180,9 +177,7 @@ static void add_witness(const struct sim_history *history,
 static void take_over(const struct sim_history *history, const struct sim_rows *rows,
                       struct sim_consistency_result *from, struct sim_rows_result *to)
 {
-    const bool worse = from->verdict == SIM_VIOLATED ||
-                       (from->verdict == SIM_UNKNOWN && to->verdict != SIM_VIOLATED);
-    if (!worse || to->verdict == SIM_VIOLATED) {
+    if (from->verdict != SIM_VIOLATED && from->verdict != SIM_UNKNOWN) {
         return;
     }
     to->verdict = from->verdict;

@@ -8,14 +8,10 @@ struct ending {
     size_t row;
 };
 
-struct session {
-    size_t row; /* Its open row plus 1; 0: none. */
-};
-
 struct builder {
     const struct sim_history_row *rows;
     struct sim_rows_order *order;
-    struct session *sessions; /* By client. */
+    size_t *open; /* By client: its open row plus 1; 0: none. */
 };
 
 static int compare_endings(const void *left, const void *right)
@@ -33,20 +29,20 @@ static void put(struct builder *b, size_t row, bool ended)
 /* End a row, unless its session has begun another one meanwhile. */
 static void end(struct builder *b, size_t row)
 {
-    struct session *session = &b->sessions[b->rows[row].operation.client];
-    if (session->row == row + 1) {
-        session->row = 0;
+    size_t *open = &b->open[b->rows[row].operation.client];
+    if (*open == row + 1) {
+        *open = 0;
         put(b, row, true);
     }
 }
 
 static void begin(struct builder *b, size_t row)
 {
-    struct session *session = &b->sessions[b->rows[row].operation.client];
-    if (session->row > 0) {
-        end(b, session->row - 1);
+    size_t *open = &b->open[b->rows[row].operation.client];
+    if (*open > 0) {
+        end(b, *open - 1);
     }
-    session->row = row + 1;
+    *open = row + 1;
     put(b, row, false);
 }
 
@@ -87,12 +83,12 @@ enum sim_status sim_rows_order(struct sim_scratch *scratch, const struct sim_his
     order->events = sim_scratch_alloc(scratch, 2 * count, sizeof *order->events);
     struct builder b = {.rows = rows, .order = order};
     struct ending *endings = sim_scratch_alloc(scratch, count, sizeof *endings);
-    b.sessions = sim_scratch_alloc(scratch, order->sessions, sizeof *b.sessions);
-    const bool fine = order->events && endings && b.sessions;
+    b.open = sim_scratch_alloc(scratch, order->sessions, sizeof *b.open);
+    const bool fine = order->events && endings && b.open;
     if (fine) {
         build(&b, count, endings);
     }
     sim_scratch_release(scratch, endings);
-    sim_scratch_release(scratch, b.sessions);
+    sim_scratch_release(scratch, b.open);
     return fine ? SIM_OK : SIM_ENOMEM;
 }

@@ -105,12 +105,10 @@ static enum sim_status add_events(struct sim_txn_history *h, struct sim_log *log
 static enum sim_status add_rows(struct sim_txn_history *history, struct sim_log *log,
                                 const struct sim_rows *given)
 {
-    const struct sim_history_row *rows = given->rows;
-    const size_t count = given->count;
     struct sim_rows_order order;
-    enum sim_status status = sim_rows_order(&history->scratch, rows, count, &order);
+    enum sim_status status = sim_rows_order(&history->scratch, given->rows, given->count, &order);
     if (status == SIM_OK) {
-        status = add_events(history, log, rows, count, &order);
+        status = add_events(history, log, given->rows, given->count, &order);
     }
     sim_scratch_release(&history->scratch, order.events);
     return status;

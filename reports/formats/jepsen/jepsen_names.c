@@ -45,8 +45,7 @@ static bool intern(struct jepsen_names *n, struct sim_scratch *scratch, const ch
         }
         slot = (slot + 1) & (n->slot_count - 1);
     }
-    if (!sim_scratch_grow(scratch, &n->names, &n->capacity, (size_t)n->count + 1,
-                          sizeof *n->names)) {
+    if (!SIM_GROW(scratch, n->names, n->capacity, (size_t)n->count + 1)) {
         return false;
     }
     n->names[n->count] = (struct jepsen_name){(uint32_t)(text - n->bytes), (uint32_t)length};

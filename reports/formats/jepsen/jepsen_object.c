@@ -126,8 +126,7 @@ static bool read_list(struct reader *r, struct edn *edn, uint32_t *list)
         return unexpected(r, edn, "the whole contents, as a vector, list or set");
     }
     while (edn_next(edn) > EDN_CLOSE) {
-        if (!sim_scratch_grow(&h->scratch, &r->list, &r->list_capacity, count + 1,
-                              sizeof *r->list)) {
+        if (!SIM_GROW(&h->scratch, r->list, r->list_capacity, count + 1)) {
             return got(r, SIM_HISTORY_NOTHING);
         }
         if (!read_value(r, edn, false, &r->list[count++])) {

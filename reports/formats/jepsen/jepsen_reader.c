@@ -116,8 +116,7 @@ static bool begin_txn(struct jepsen_reader *r, const struct jepsen_event *event,
                             event->process, t->lines[slot->txn].invoke);
     }
     if (sim_txn_invoke(&t->history, event->process, &slot->txn) != SIM_OK ||
-        !sim_scratch_grow(&t->history.scratch, &t->lines, &t->line_capacity, t->history.txn_count,
-                          sizeof *t->lines)) {
+        !SIM_GROW(&t->history.scratch, t->lines, t->line_capacity, t->history.txn_count)) {
         return jepsen_no_memory(r);
     }
     t->lines[slot->txn] = (struct jepsen_lines){event->line, 0};

@@ -34,8 +34,7 @@ static bool read_list(struct jepsen_reader *r, struct edn *edn, uint64_t key)
     size_t count = 0;
     for (;;) {
         if (SIM_UNLIKELY(count == lists->capacity) &&
-            !sim_scratch_grow(&h->scratch, &lists->items, &lists->capacity, count + 1,
-                              sizeof *lists->items)) {
+            !SIM_GROW(&h->scratch, lists->items, lists->capacity, count + 1)) {
             return jepsen_no_memory(r);
         }
         count += edn_integers(edn, lists->items + count, lists->capacity - count);

@@ -17,12 +17,9 @@ const char *const sim_action_names[SIM_ACTION_COUNT] = {
 enum sim_status sim_history_init(struct sim_history *history, size_t memory_bytes)
 {
     *history = (struct sim_history){.scratch = {.limit_bytes = memory_bytes}};
-    if (!sim_scratch_grow(&history->scratch, &history->values, &history->value_capacity, 64,
-                          sizeof *history->values) ||
-        !sim_scratch_grow(&history->scratch, &history->items, &history->item_capacity, 1,
-                          sizeof *history->items) ||
-        !sim_scratch_grow(&history->scratch, &history->list_starts, &history->list_capacity, 16,
-                          sizeof *history->list_starts)) {
+    if (!SIM_GROW(&history->scratch, history->values, history->value_capacity, 64) ||
+        !SIM_GROW(&history->scratch, history->items, history->item_capacity, 1) ||
+        !SIM_GROW(&history->scratch, history->list_starts, history->list_capacity, 16)) {
         return SIM_ENOMEM;
     }
     history->values[0] = (struct sim_history_value){.type = SIM_VALUE_IS_NIL};
@@ -100,8 +97,8 @@ static uint32_t intern(struct sim_history *history, struct sim_history_value val
         }
     }
     if (history->value_count >= NUMBERS_MAX ||
-        !sim_scratch_grow(&history->scratch, &history->values, &history->value_capacity,
-                          history->value_count + 1, sizeof *history->values)) {
+        !SIM_GROW(&history->scratch, history->values, history->value_capacity,
+                  history->value_count + 1)) {
         return SIM_HISTORY_NOTHING;
     }
     if (value.type != SIM_VALUE_IS_INTEGER && value.size_bytes > 0) {
@@ -152,10 +149,10 @@ void sim_history_initial(struct sim_history *history, uint32_t value)
 uint32_t sim_history_list(struct sim_history *history, const uint32_t *items, size_t count)
 {
     if (history->list_count >= NUMBERS_MAX ||
-        !sim_scratch_grow(&history->scratch, &history->items, &history->item_capacity,
-                          history->item_count + count, sizeof *history->items) ||
-        !sim_scratch_grow(&history->scratch, &history->list_starts, &history->list_capacity,
-                          history->list_count + 2, sizeof *history->list_starts)) {
+        !SIM_GROW(&history->scratch, history->items, history->item_capacity,
+                  history->item_count + count) ||
+        !SIM_GROW(&history->scratch, history->list_starts, history->list_capacity,
+                  history->list_count + 2)) {
         return SIM_HISTORY_NOTHING;
     }
     if (count > 0) {
@@ -193,10 +190,8 @@ uint32_t sim_history_process(struct sim_history *history, uint64_t name)
     }
     const size_t count = history->process_count;
     if (count >= NUMBERS_MAX ||
-        !sim_scratch_grow(&history->scratch, &history->processes, &history->process_capacity,
-                          count + 1, sizeof *history->processes) ||
-        !sim_scratch_grow(&history->scratch, &history->open, &history->open_capacity, count + 1,
-                          sizeof *history->open)) {
+        !SIM_GROW(&history->scratch, history->processes, history->process_capacity, count + 1) ||
+        !SIM_GROW(&history->scratch, history->open, history->open_capacity, count + 1)) {
         return SIM_HISTORY_NOTHING;
     }
     history->processes[count] = name;
@@ -213,8 +208,8 @@ uint32_t sim_history_invoke(struct sim_history *history,
     assert(operation->process < history->process_count);
     assert(history->open[operation->process] == SIM_HISTORY_NOTHING);
     if (history->position_count >= NUMBERS_MAX ||
-        !sim_scratch_grow(&history->scratch, &history->operations, &history->operation_capacity,
-                          history->count + 1, sizeof *history->operations)) {
+        !SIM_GROW(&history->scratch, history->operations, history->operation_capacity,
+                  history->count + 1)) {
         return SIM_HISTORY_NOTHING;
     }
     const uint32_t place = (uint32_t)history->count++;
@@ -254,8 +249,10 @@ struct writer {
 
 #define TEXT_SHOWN_MAX 40
 
-static void put_value(struct writer *writer, const struct sim_history *history, uint32_t value)
+static void put_value(struct writer *writer, const char *before, const struct sim_history *history,
+                      uint32_t value)
 {
+    put(writer, "%s", before);
     if (value >= history->value_count) {
         put(writer, "?");
         return;
@@ -286,8 +283,7 @@ static void put_list(struct writer *writer, const struct sim_history *history, u
     const size_t first = count > 16 ? count - 16 : 0;
     put(writer, "[%s", first ? "... " : "");
     for (size_t i = first; i < count; i++) {
-        put(writer, "%s", i > first ? " " : "");
-        put_value(writer, history, items[i]);
+        put_value(writer, i > first ? " " : "", history, items[i]);
     }
     put(writer, "]");
 }
@@ -297,7 +293,7 @@ size_t sim_history_show_value(const struct sim_history *history, uint32_t value,
 {
     struct writer writer = {.text = text, .size_bytes = size_bytes};
     text[0] = '\0';
-    put_value(&writer, history, value);
+    put_value(&writer, "", history, value);
     return strlen(text);
 }
 
@@ -306,22 +302,16 @@ static bool reads_list(const struct sim_history *history)
     return history->object == SIM_OBJECT_LIST || history->object == SIM_OBJECT_SET;
 }
 
-static void put_process(struct writer *writer, const struct sim_history *history, uint32_t place)
-{
-    const struct sim_history_operation *o = &history->operations[place];
-    if (history->name) {
-        put(writer, "%s", history->name(history->name_context, o));
-    } else {
-        put(writer, "process %" PRIu64, history->processes[o->process]);
-    }
-}
-
 size_t sim_history_show_process(const struct sim_history *history, uint32_t place, char *text,
                                 size_t size_bytes)
 {
-    struct writer writer = {.text = text, .size_bytes = size_bytes};
     text[0] = '\0';
-    put_process(&writer, history, place);
+    const struct sim_history_operation *o = &history->operations[place];
+    if (history->name) {
+        sim_append(text, size_bytes, "%s", history->name(history->name_context, o));
+    } else {
+        sim_append(text, size_bytes, "process %" PRIu64, history->processes[o->process]);
+    }
     return strlen(text);
 }
 
@@ -332,23 +322,18 @@ size_t sim_history_show(const struct sim_history *history, uint32_t place, char 
                                                             "in doubt"};
     const struct sim_history_operation *o = &history->operations[place];
     struct writer w = {.text = text, .size_bytes = size_bytes};
-    text[0] = '\0';
-    put_process(&w, history, place);
+    (void)sim_history_show_process(history, place, text, size_bytes);
     put(&w, ": %s", sim_action_names[o->action]);
     if (o->key != SIM_VALUE_NIL) {
-        put(&w, " key ");
-        put_value(&w, history, o->key);
+        put_value(&w, " key ", history, o->key);
     }
     const bool tells = o->action == SIM_ACTION_READ || o->action == SIM_ACTION_DEQUEUE ||
                        o->action == SIM_ACTION_POP;
     if (o->action == SIM_ACTION_CAS || o->action == SIM_ACTION_CAS_MISSED) {
-        put(&w, " ");
-        put_value(&w, history, o->expected);
-        put(&w, " to ");
-        put_value(&w, history, o->value);
+        put_value(&w, " ", history, o->expected);
+        put_value(&w, " to ", history, o->value);
     } else if (!tells && o->value != SIM_VALUE_NIL) {
-        put(&w, " ");
-        put_value(&w, history, o->value);
+        put_value(&w, " ", history, o->value);
     }
     if (o->outcome != SIM_OUTCOME_OK) {
         put(&w, ": %s", outcomes[o->outcome]);
@@ -356,8 +341,7 @@ size_t sim_history_show(const struct sim_history *history, uint32_t place, char 
         put(&w, " = ");
         put_list(&w, history, o->result);
     } else if (tells) {
-        put(&w, " = ");
-        put_value(&w, history, o->result);
+        put_value(&w, " = ", history, o->result);
     } else if (o->action == SIM_ACTION_HAS) {
         put(&w, " = %s", o->result == SIM_VALUE_NIL ? "no" : "yes");
     } else {

@@ -22,12 +22,9 @@ enum sim_status sim_machine_init(struct sim_machine *machine, const struct sim_h
 {
     *machine =
         (struct sim_machine){.history = history, .scratch = scratch, .object = history->object};
-    if (!sim_scratch_grow(scratch, &machine->nodes, &machine->node_capacity, 1,
-                          sizeof *machine->nodes) ||
-        !sim_scratch_grow(scratch, &machine->words, &machine->word_capacity, 1,
-                          sizeof *machine->words) ||
-        !sim_scratch_grow(scratch, &machine->tuple_starts, &machine->tuple_capacity, 1,
-                          sizeof *machine->tuple_starts)) {
+    if (!SIM_GROW(scratch, machine->nodes, machine->node_capacity, 1) ||
+        !SIM_GROW(scratch, machine->words, machine->word_capacity, 1) ||
+        !SIM_GROW(scratch, machine->tuple_starts, machine->tuple_capacity, 1)) {
         return SIM_ENOMEM;
     }
     machine->nodes[0] = (struct sim_tree_node){0};
@@ -43,8 +40,7 @@ static uint32_t *array_of(struct sim_machine *m, uint32_t state, size_t *count)
 {
     const size_t start = m->tuple_starts[state];
     *count = m->tuple_starts[state + 1] - start;
-    if (!sim_scratch_grow(m->scratch, &m->array, &m->array_capacity, *count + 1,
-                          sizeof *m->array)) {
+    if (!SIM_GROW(m->scratch, m->array, m->array_capacity, *count + 1)) {
         return NULL;
     }
     if (*count > 0) {
@@ -221,8 +217,7 @@ static uint32_t list_state(struct sim_machine *m, uint32_t list)
     }
     uint64_t *keys = sim_scratch_alloc(m->scratch, 2 * count, sizeof *keys);
     uint32_t state = SIM_STATE_NO_MEMORY;
-    if (keys &&
-        sim_scratch_grow(m->scratch, &m->array, &m->array_capacity, count, sizeof *m->array)) {
+    if (keys && SIM_GROW(m->scratch, m->array, m->array_capacity, count)) {
         for (size_t i = 0; i < count; i++) {
             keys[i] = items[i];
         }
@@ -287,21 +282,17 @@ bool sim_machine_see(struct sim_machine *m, uint32_t place)
     }
 }
 
-static void call_pure(struct sim_call *call, enum sim_call_kind kind, uint32_t target)
-{
-    call->kind = kind;
-    call->target = target;
-}
-
 static void call_of(struct sim_machine *m, const struct sim_history_operation *o,
                     struct sim_call *call)
 {
     switch (o->action) {
     case SIM_ACTION_READ:
-        call_pure(call, SIM_CALL_EXPECT, value_state(m, o->result));
+        call->kind = SIM_CALL_EXPECT;
+        call->target = value_state(m, o->result);
         return;
     case SIM_ACTION_CAS_MISSED:
-        call_pure(call, SIM_CALL_AVOID, value_state(m, o->expected));
+        call->kind = SIM_CALL_AVOID;
+        call->target = value_state(m, o->expected);
         return;
     case SIM_ACTION_WRITE:
         call->kind = SIM_CALL_SET;
@@ -325,7 +316,8 @@ static void call_of(struct sim_machine *m, const struct sim_history_operation *o
     case SIM_ACTION_DEQUEUE:
     case SIM_ACTION_POP:
         if (o->result == SIM_VALUE_NIL) {
-            call_pure(call, SIM_CALL_EXPECT, sim_machine_initial(m));
+            call->kind = SIM_CALL_EXPECT;
+            call->target = sim_machine_initial(m);
             return;
         }
         call->value = o->result;

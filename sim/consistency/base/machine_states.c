@@ -33,8 +33,8 @@ static bool nodes_rehash(struct sim_machine *m)
 
 static uint32_t node_new(struct sim_machine *m, uint32_t parent, uint32_t symbol)
 {
-    if (m->node_count >= STATES_MAX || !sim_scratch_grow(m->scratch, &m->nodes, &m->node_capacity,
-                                                         m->node_count + 1, sizeof *m->nodes)) {
+    if (m->node_count >= STATES_MAX ||
+        !SIM_GROW(m->scratch, m->nodes, m->node_capacity, m->node_count + 1)) {
         return SIM_STATE_NO_MEMORY;
     }
     m->nodes[m->node_count] = (struct sim_tree_node){.parent = parent, .symbol = symbol};
@@ -165,10 +165,8 @@ uint32_t sim_machine_tuple(struct sim_machine *m, const uint32_t *words, size_t 
         }
     }
     if (m->tuple_count >= STATES_MAX ||
-        !sim_scratch_grow(m->scratch, &m->words, &m->word_capacity, m->word_count + count,
-                          sizeof *m->words) ||
-        !sim_scratch_grow(m->scratch, &m->tuple_starts, &m->tuple_capacity, m->tuple_count + 2,
-                          sizeof *m->tuple_starts)) {
+        !SIM_GROW(m->scratch, m->words, m->word_capacity, m->word_count + count) ||
+        !SIM_GROW(m->scratch, m->tuple_starts, m->tuple_capacity, m->tuple_count + 2)) {
         return SIM_STATE_NO_MEMORY;
     }
     if (count > 0) {

@@ -18,16 +18,11 @@ void sim_consistency_anomalies(struct sim_consistency_result *result, const char
                                uint64_t times)
 {
     uint32_t at = 0;
-    for (; at < result->anomaly_count; at++) {
-        const int order = strcmp(result->anomalies[at], name);
-        if (order == 0) {
-            return;
-        }
-        if (order > 0) {
-            break;
-        }
+    while (at < result->anomaly_count && strcmp(result->anomalies[at], name) < 0) {
+        at++;
     }
-    if (result->anomaly_count < SIM_ANOMALIES_MAX) {
+    const bool known = at < result->anomaly_count && strcmp(result->anomalies[at], name) == 0;
+    if (!known && result->anomaly_count < SIM_ANOMALIES_MAX) {
         memmove(result->anomalies + at + 1, result->anomalies + at,
                 (result->anomaly_count - at) * sizeof *result->anomalies);
         memmove(result->times + at + 1, result->times + at,
@@ -35,18 +30,6 @@ void sim_consistency_anomalies(struct sim_consistency_result *result, const char
         result->anomalies[at] = name;
         result->times[at] = times;
         result->anomaly_count++;
-    }
-}
-
-static void sort_places(uint32_t *places, uint32_t count)
-{
-    for (uint32_t i = 1; i < count; i++) {
-        const uint32_t place = places[i];
-        uint32_t at = i;
-        for (; at > 0 && places[at - 1] > place; at--) {
-            places[at] = places[at - 1];
-        }
-        places[at] = place;
     }
 }
 
@@ -58,10 +41,13 @@ bool sim_consistency_witness(struct sim_consistency_result *result, const uint32
     if (!result->witness) {
         return false;
     }
-    if (count > 0) {
-        memcpy(result->witness, places, count * sizeof *places);
+    for (uint32_t i = 0; i < count; i++) { /* Insertion sort. */
+        uint32_t at = i;
+        for (; at > 0 && result->witness[at - 1] > places[i]; at--) {
+            result->witness[at] = result->witness[at - 1];
+        }
+        result->witness[at] = places[i];
     }
     result->witness_count = count;
-    sort_places(result->witness, count);
     return true;
 }

@@ -31,6 +31,8 @@ size_t sim_scratch_room(const struct sim_scratch *scratch);
  * pointer. */
 SIM_NODISCARD bool sim_scratch_grow(struct sim_scratch *scratch, void *array_pointer,
                                     size_t *capacity, size_t needed, size_t element_bytes);
+#define SIM_GROW(scratch, array, capacity, needed)                                                 \
+    sim_scratch_grow(scratch, &(array), &(capacity), needed, sizeof *(array))
 
 /* Sort keys, smallest first, in linear time; `spare` has room for as many. */
 void sim_sort_u64(uint64_t *keys, uint64_t *spare, size_t count);

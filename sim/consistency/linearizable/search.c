@@ -12,8 +12,7 @@ static bool is_at_end(const struct sim_search *s)
 
 static bool push(struct sim_search *s, uint32_t entry)
 {
-    if (!sim_scratch_grow(&s->scratch, &s->stack, &s->stack_capacity, s->stack_count + 1,
-                          sizeof *s->stack)) {
+    if (!SIM_GROW(&s->scratch, s->stack, s->stack_capacity, s->stack_count + 1)) {
         return false;
     }
     s->stack[s->stack_count++] = (struct sim_search_frame){.entry = entry};
@@ -114,8 +113,8 @@ static bool seeds_collect(struct sim_search *s, struct seeds *seeds)
         sim_search_recall(s, entry);
         sim_search_close(s);
         if (is_at_end(s)) {
-            if (!sim_scratch_grow(&s->scratch, &seeds->words, &seeds->capacity,
-                                  (seeds->count + 1) * s->stride, sizeof *seeds->words)) {
+            if (!SIM_GROW(&s->scratch, seeds->words, seeds->capacity,
+                          (seeds->count + 1) * s->stride)) {
                 return false;
             }
             memcpy(seeds->words + seeds->count++ * s->stride, entry,
@@ -153,8 +152,7 @@ static void segment_end(struct sim_search *s, uint32_t from)
 /* One segment after the other, each completely. */
 static enum outcome search_segments(struct sim_search *s, uint32_t initial, struct seeds *seeds)
 {
-    if (!sim_scratch_grow(&s->scratch, &seeds->words, &seeds->capacity, s->stride,
-                          sizeof *seeds->words)) {
+    if (!SIM_GROW(&s->scratch, seeds->words, seeds->capacity, s->stride)) {
         return GAVE_UP;
     }
     memset(seeds->words, 0, s->stride * sizeof *seeds->words);
@@ -236,8 +234,8 @@ static bool set_up(struct sim_search *s, const struct sim_call *calls, uint32_t 
     s->stride = 1 + s->window_words + (s->long_count + 63) / 64;
     s->bits = sim_scratch_alloc(scratch, s->stride, sizeof *s->bits);
     if (!s->shorts || !s->longs || !s->bits ||
-        !sim_scratch_grow(scratch, &s->candidates, &s->candidate_capacity,
-                          (size_t)64 * s->window_words + s->long_count, sizeof *s->candidates)) {
+        !SIM_GROW(scratch, s->candidates, s->candidate_capacity,
+                  (size_t)64 * s->window_words + s->long_count)) {
         return false;
     }
     const uint32_t object = s->machine->object;

@@ -118,8 +118,7 @@ uint32_t sim_search_remember(struct sim_search *s)
 {
     if ((2 * s->entry_count >= s->slot_count && !slots_grow(s)) ||
         s->entry_count >= SIM_SEARCH_NO_ROOM ||
-        !sim_scratch_grow(&s->scratch, &s->entries, &s->entry_capacity,
-                          (s->entry_count + 1) * s->stride, sizeof *s->entries)) {
+        !SIM_GROW(&s->scratch, s->entries, s->entry_capacity, (s->entry_count + 1) * s->stride)) {
         return SIM_SEARCH_NO_ROOM;
     }
     uint64_t *entry = s->entries + s->entry_count * s->stride;

@@ -21,8 +21,7 @@ enum sim_status sim_log_begin(struct sim_log *log, uint32_t txn, enum sim_log_ki
 {
     struct sim_txn_history *h = log->history;
     assert(h->current == txn);
-    if (!sim_scratch_grow(&log->scratch, &log->kinds, &log->kind_capacity, h->txn_count,
-                          sizeof *log->kinds)) {
+    if (!SIM_GROW(&log->scratch, log->kinds, log->kind_capacity, h->txn_count)) {
         return SIM_ENOMEM;
     }
     log->kinds[txn] = (uint8_t)kind;
@@ -34,8 +33,8 @@ enum sim_status sim_log_begin(struct sim_log *log, uint32_t txn, enum sim_log_ki
 static enum sim_status put_offset(struct sim_log *log, enum sim_status status, int64_t offset)
 {
     struct sim_txn_history *h = log->history;
-    if (status != SIM_OK || !sim_scratch_grow(&log->scratch, &log->offsets, &log->offset_capacity,
-                                              h->operation_count, sizeof *log->offsets)) {
+    if (status != SIM_OK ||
+        !SIM_GROW(&log->scratch, log->offsets, log->offset_capacity, h->operation_count)) {
         return SIM_ENOMEM;
     }
     log->offsets[h->operation_count - 1] = offset < 0 ? SIM_LOG_NO_OFFSET : offset;

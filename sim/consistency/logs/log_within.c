@@ -9,9 +9,8 @@ struct within {
     uint32_t *moved; /* The transaction, plus 1, during which another consumer got the key. */
 };
 
-static void check_poll(struct within *w, uint32_t place)
+static void check_poll(struct log_search *s, uint32_t place)
 {
-    struct log_search *s = w->search;
     const struct sim_txn_operation *o = &s->h->operations[place];
     const uint32_t sender = log_sender(s, o->element);
     if (sender == SIM_TXN_NONE) {
@@ -25,10 +24,9 @@ static void check_poll(struct within *w, uint32_t place)
 }
 
 /* Two operations that follow each other on their key: of the same kind. */
-static void check_pair(struct within *w, uint32_t before, uint32_t place,
+static void check_pair(struct log_search *s, uint32_t before, uint32_t place,
                        enum sim_log_error nonmonotonic, enum sim_log_error skip)
 {
-    struct log_search *s = w->search;
     const struct sim_txn_operation *o = &s->h->operations[place];
     const uint32_t element = s->h->operations[before].element;
     const int64_t distance = log_distance(s, element, o->element);
@@ -39,9 +37,8 @@ static void check_pair(struct within *w, uint32_t before, uint32_t place,
     }
 }
 
-static void check_own(struct within *w, uint32_t txn)
+static void check_own(struct log_search *s, uint32_t txn)
 {
-    struct log_search *s = w->search;
     const struct sim_txn *t = &s->h->txns[txn];
     for (uint32_t i = t->first; i < t->first + t->count; i++) {
         const struct sim_txn_operation *o = &s->h->operations[i];
@@ -65,21 +62,21 @@ static void check_txn(struct within *w, uint32_t txn)
     for (uint32_t i = t->first; i < t->first + t->count; i++) {
         const struct sim_txn_operation *o = &h->operations[i];
         if (log_is_poll(o)) {
-            check_poll(w, i);
+            check_poll(w->search, i);
             if (w->polls[o->key] > t->first && w->moved[o->key] != txn + 1) {
-                check_pair(w, w->polls[o->key] - 1, i, SIM_LOG_INT_NONMONOTONIC_POLL,
+                check_pair(w->search, w->polls[o->key] - 1, i, SIM_LOG_INT_NONMONOTONIC_POLL,
                            SIM_LOG_INT_POLL_SKIP);
             }
             w->polls[o->key] = i + 1;
         } else if (log_is_send(o)) {
             if (w->sends[o->key] > t->first) {
-                check_pair(w, w->sends[o->key] - 1, i, SIM_LOG_INT_NONMONOTONIC_SEND,
+                check_pair(w->search, w->sends[o->key] - 1, i, SIM_LOG_INT_NONMONOTONIC_SEND,
                            SIM_LOG_INT_SEND_SKIP);
             }
             w->sends[o->key] = i + 1;
         }
     }
-    check_own(w, txn);
+    check_own(w->search, txn);
 }
 
 bool log_find_within(struct log_search *s)

@@ -46,8 +46,7 @@ static bool note_edge(struct sim_precedence *p, uint32_t from, uint32_t to, uint
     if (sim_precedes(p, from, to)) {
         return true;
     }
-    if (!sim_scratch_grow(&p->scratch, &p->edges, &p->edge_capacity, p->edge_count + 1,
-                          sizeof *p->edges)) {
+    if (!SIM_GROW(&p->scratch, p->edges, p->edge_capacity, p->edge_count + 1)) {
         return false;
     }
     p->edges[p->edge_count++] = (struct sim_edge){from, to, because};

@@ -86,8 +86,7 @@ static void blame_node(struct blame *b, uint32_t node)
 
 static bool ask(struct blame *b, uint32_t from, uint32_t to, size_t edges)
 {
-    if (!sim_scratch_grow(b->scratch, &b->open, &b->open_capacity, b->open_count + 1,
-                          sizeof *b->open)) {
+    if (!SIM_GROW(b->scratch, b->open, b->open_capacity, b->open_count + 1)) {
         return false;
     }
     b->open[b->open_count++] = (struct question){from, to, edges};

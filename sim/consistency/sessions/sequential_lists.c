@@ -40,8 +40,7 @@ static enum sim_lists find_appends(struct lists *l, uint32_t read)
 {
     const struct sim_sessions *s = l->p->sessions;
     const size_t length = length_of(s, read);
-    if (!sim_scratch_grow(l->scratch, &l->appends, &l->append_capacity, length,
-                          sizeof *l->appends)) {
+    if (!SIM_GROW(l->scratch, l->appends, l->append_capacity, length)) {
         return SIM_LISTS_OUT_OF_MEMORY;
     }
     for (size_t i = 0; i < length; i++) {

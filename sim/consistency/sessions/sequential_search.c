@@ -4,8 +4,7 @@
 
 static bool push(struct sim_sequential *x)
 {
-    if (!sim_scratch_grow(x->trial->scratch, &x->frames, &x->frame_capacity, x->frame_count + 1,
-                          sizeof *x->frames)) {
+    if (!SIM_GROW(x->trial->scratch, x->frames, x->frame_capacity, x->frame_count + 1)) {
         x->no_memory = true;
         return false;
     }

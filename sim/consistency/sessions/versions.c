@@ -3,8 +3,7 @@
 bool sim_versions_add(struct sim_versions *v, uint32_t from, uint32_t to, uint32_t read,
                       uint32_t other_read)
 {
-    if (!sim_scratch_grow(v->trial->scratch, &v->edges, &v->edge_capacity, v->edge_count + 1,
-                          sizeof *v->edges)) {
+    if (!SIM_GROW(v->trial->scratch, v->edges, v->edge_capacity, v->edge_count + 1)) {
         return false;
     }
     v->edges[v->edge_count++] = (struct sim_version_edge){from, to, {read, other_read}};

@@ -214,8 +214,7 @@ static enum sim_status keep_branch(struct sim_txn_history *h, uint32_t place,
     struct sim_txn_operation *o = &h->operations[place];
     struct sim_txn_key *k = &h->keys[o->key];
     if (count > UINT32_MAX / 2 - h->item_count ||
-        !sim_scratch_grow(&h->scratch, &h->items, &h->item_capacity, (size_t)h->item_count + count,
-                          sizeof *h->items)) {
+        !SIM_GROW(&h->scratch, h->items, h->item_capacity, (size_t)h->item_count + count)) {
         return SIM_ENOMEM;
     }
     o->start = h->item_count;
@@ -246,7 +245,7 @@ static enum sim_status extend_trunk(struct sim_txn_history *h, uint32_t place,
 {
     struct sim_txn_key *k = &h->keys[h->operations[place].key];
     const uint32_t key = h->operations[place].key;
-    if (!sim_scratch_grow(&h->scratch, &k->trunk, &k->trunk_capacity, count, sizeof *k->trunk)) {
+    if (!SIM_GROW(&h->scratch, k->trunk, k->trunk_capacity, count)) {
         return SIM_ENOMEM;
     }
     k->trunk_reader = place;

@@ -29,8 +29,7 @@
 bool txn_infer(struct txn_polygraph *p, uint32_t from, const struct txn_inferred *edge)
 {
     if (p->inferred_count >= UINT32_MAX / 4 ||
-        !sim_scratch_grow(&p->scratch, &p->inferred, &p->inferred_capacity,
-                          (size_t)p->inferred_count + 1, sizeof *p->inferred)) {
+        !SIM_GROW(&p->scratch, p->inferred, p->inferred_capacity, (size_t)p->inferred_count + 1)) {
         return false;
     }
     struct txn_inferred *added = &p->inferred[p->inferred_count];
@@ -146,8 +145,7 @@ static bool keep_row(struct txn_polygraph *p, uint32_t position, uint32_t base)
         base++;
     }
     const size_t count = (size_t)last - base + 1;
-    if (!sim_scratch_grow(&p->scratch, &p->words, &p->word_capacity, p->word_count + count,
-                          sizeof *p->words)) {
+    if (!SIM_GROW(&p->scratch, p->words, p->word_capacity, p->word_count + count)) {
         return false;
     }
     memcpy(p->words + p->word_count, p->scratch_row + base, count * sizeof *p->words);

@@ -111,8 +111,8 @@ static bool step_back(struct solving *s)
 static bool try_order(struct solving *s, uint32_t older, uint32_t newer)
 {
     struct txn_polygraph *p = s->polygraph;
-    if (!sim_scratch_grow(&p->search->scratch, &s->attempts, &s->attempt_capacity,
-                          (size_t)s->attempt_count + 1, sizeof *s->attempts)) {
+    if (!SIM_GROW(&p->search->scratch, s->attempts, s->attempt_capacity,
+                  (size_t)s->attempt_count + 1)) {
         return false;
     }
     s->attempts[s->attempt_count++] = (struct attempt){p->inferred_count, older, newer};
