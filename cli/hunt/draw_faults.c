@@ -2,6 +2,7 @@
  * time on a logarithmic scale around the system's timeout. Most faults repeat, and all name roles
  * instead of nodes, so that a failing scenario also fails with other seeds. */
 #include "cli/hunt/draw_internal.h"
+#include "sim/base/text.h"
 #include "sim/plan/configuration.h"
 
 #define FAMILIES_MAX 256
@@ -111,12 +112,9 @@ static void draw_trigger(struct draw *d, uint32_t group, cJSON *fault)
         cJSON *when = tree_object(fault, "when");
         tree_set(when, "nodes", draw_selector(d, group, NULL));
         (void)cJSON_AddStringToObject(when, "fact", kind->facts[0].name);
-        const char *const *roles = kind->facts[0].values;
-        while (*roles && strcmp(*roles, "candidate") != 0) {
-            roles++;
-        }
+        const bool elects = sim_name_index(kind->facts[0].values, "candidate") >= 0;
         (void)cJSON_AddStringToObject(when, "is",
-                                      *roles && draw_percent(d, 40) ? *roles : "leader");
+                                      elects && draw_percent(d, 40) ? "candidate" : "leader");
         return;
     }
     if (kind->generates_load) { /* It makes no such calls. */

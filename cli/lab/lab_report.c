@@ -9,6 +9,7 @@
 #include "reports/base/csv_cell.h"
 #include "reports/base/sample.h"
 #include "reports/story/result_json.h"
+#include "sim/base/text.h"
 
 struct sample lab_sample(const struct lab *lab, uint32_t cell, uint32_t measure, uint32_t base)
 {
@@ -129,9 +130,8 @@ static void print_differences(const struct lab *lab, void *stream)
             char *text = table_at(&t, cell + 1, column);
             const struct sample s = lab_sample(lab, cell, m, 0);
             format_sample(lab->units[m], &s, true, text, sizeof *t.texts);
-            const size_t length = strlen(text);
-            (void)snprintf(text + length, TABLE_TEXT_MAX - length, "%s",
-                           sample_has_interval(&s) && (s.low > 0 || s.high < 0) ? " *" : "");
+            sim_append(text, TABLE_TEXT_MAX, "%s",
+                       sample_has_interval(&s) && (s.low > 0 || s.high < 0) ? " *" : "");
         }
     }
     fprintf(stream, "\nDifference from the first row, for the same seeds; * marks an interval that "

@@ -1,5 +1,7 @@
 #include "reports/base/join.h"
 
+#include "sim/base/sort.h"
+
 #include <stdlib.h>
 
 struct sending { /* Sorted by link and ordinal. */
@@ -13,18 +15,13 @@ static const struct sim_record *record_at(const void *records, size_t stride_byt
     return (const void *)((const uint8_t *)records + at * stride_bytes);
 }
 
-static int compare_u64(uint64_t a, uint64_t b)
-{
-    return a < b ? -1 : a > b;
-}
-
 static int compare_sending(const void *left, const void *right)
 {
     const struct sending *a = left;
     const struct sending *b = right;
-    const int by_link = compare_u64(a->link, b->link);
-    const int by_ordinal = compare_u64(a->ordinal, b->ordinal);
-    return by_link ? by_link : by_ordinal ? by_ordinal : compare_u64(a->at, b->at);
+    const int by_link = sim_compare(a->link, b->link);
+    const int by_ordinal = sim_compare(a->ordinal, b->ordinal);
+    return by_link ? by_link : by_ordinal ? by_ordinal : sim_compare(a->at, b->at);
 }
 
 /* The first send with this ordinal; later ones are by an adversary. */

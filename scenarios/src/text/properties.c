@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "scenarios/src/text/decode.h"
+#include "sim/base/sort.h"
 
 #define BLANKS " \t\f"
 
@@ -90,9 +91,7 @@ static bool split(char *line, struct property *property)
 
 static int by_line(const void *a, const void *b)
 {
-    const uint32_t first = ((const struct property *)a)->line;
-    const uint32_t second = ((const struct property *)b)->line;
-    return (first > second) - (first < second);
+    return sim_compare(((const struct property *)a)->line, ((const struct property *)b)->line);
 }
 
 static int by_key(const void *a, const void *b)

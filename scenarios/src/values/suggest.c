@@ -103,8 +103,5 @@ struct suggestion_text suggest_text(const struct suggestion *suggestion, const c
 
 bool suggest_is_listed(const char *const *names, const char *name)
 {
-    while (*names && strcmp(*names, name) != 0) {
-        names++;
-    }
-    return *names != NULL;
+    return sim_name_index(names, name) >= 0;
 }

@@ -1,6 +1,7 @@
 /* Faults, the rules of the swarm, and the fates of single messages, written. */
 #include "scenarios/src/load/load.h"
 #include "scenarios/src/write/write_internal.h"
+#include "sim/base/text.h"
 #include "sim/plan/messages.h"
 
 #include <stdio.h>
@@ -22,11 +23,7 @@ static void write_condition(struct write *w, cJSON *object, const struct sim_con
     const struct sim_fact *fact = &kind->facts[when->fact];
     write_text(condition, "fact", fact->name);
     const char *key = when->at_least ? "at_least" : "is";
-    int64_t names = 0;
-    while (fact->values && fact->values[names]) {
-        names++;
-    }
-    if (when->wanted >= 0 && when->wanted < names) {
+    if (when->wanted >= 0 && when->wanted < sim_name_count(fact->values)) {
         write_text(condition, key, fact->values[when->wanted]);
     } else {
         write_integer(condition, key, when->wanted);

@@ -2,6 +2,7 @@
 #include "scenarios/src/write/write_internal.h"
 
 #include "scenarios/src/values/regions.h"
+#include "sim/base/text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -97,9 +98,8 @@ void write_signed_range(cJSON *object, const char *key, enum units_class class, 
     for (int i = 0; i < (low == high ? 1 : 2); i++) {
         const bool negative = ends[i] < 0;
         const uint64_t size = negative ? (uint64_t) - (ends[i] + 1) + 1 : (uint64_t)ends[i];
-        const size_t used = strlen(text);
-        (void)snprintf(text + used, sizeof text - used, "%s%s%s", i ? ".." : "",
-                       negative ? "-" : "", units_format(size, class).text);
+        SIM_APPEND(text, "%s%s%s", i ? ".." : "", negative ? "-" : "",
+                   units_format(size, class).text);
     }
     write_text(object, key, text);
 }
