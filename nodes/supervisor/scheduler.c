@@ -42,8 +42,7 @@ void scheduler_set_clocks(struct machine *m)
 static void charge_call(struct thread *t)
 {
     struct machine *m = t->machine;
-    m->busy_until_ns =
-        (m->busy_until_ns > now_ns(m) ? m->busy_until_ns : now_ns(m)) + BUSY_EVERY_NS;
+    m->busy_until_ns = sim_max(m->busy_until_ns, now_ns(m)) + BUSY_EVERY_NS;
     const uint64_t excess_calls = (m->busy_until_ns - now_ns(m)) / BUSY_EVERY_NS;
     const uint64_t nominal_ns = CALL_NS << sim_min(excess_calls / BUSY_CALLS, 9);
     const uint64_t ns = nominal_ns * SIM_PPM / sim_cpu_speed_ppm(m->env);

@@ -266,8 +266,11 @@ static long on_ioctl(struct thread *t)
 }
 
 const struct call descriptor_calls[] = {
-    {SYS_close, on_close}, {SYS_close_range, on_close_range},
-    {SYS_dup, on_dup},     {SYS_dup2, on_dup2},
-    {SYS_dup3, on_dup2},   {SYS_fcntl, on_fcntl},
-    {SYS_ioctl, on_ioctl}, {0, NULL},
+    {on_close, CALLS(SYS_close)},
+    {on_close_range, CALLS(SYS_close_range)},
+    {on_dup, CALLS(SYS_dup)},
+    {on_dup2, CALLS(SYS_dup2, SYS_dup3)},
+    {on_fcntl, CALLS(SYS_fcntl)},
+    {on_ioctl, CALLS(SYS_ioctl)},
+    {0},
 };

@@ -190,11 +190,8 @@ static long on_epoll_wait(struct thread *t)
 }
 
 const struct call epoll_calls[] = {
-    {SYS_epoll_create, on_epoll_create},
-    {SYS_epoll_create1, on_epoll_create},
-    {SYS_epoll_ctl, on_epoll_ctl},
-    {SYS_epoll_wait, on_epoll_wait},
-    {SYS_epoll_pwait, on_epoll_wait},
-    {SYS_epoll_pwait2, on_epoll_wait},
-    {0, NULL},
+    {on_epoll_create, CALLS(SYS_epoll_create, SYS_epoll_create1)},
+    {on_epoll_ctl, CALLS(SYS_epoll_ctl)},
+    {on_epoll_wait, CALLS(SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2)},
+    {0},
 };

@@ -150,4 +150,4 @@ static long on_execve(struct thread *caller)
     return error;
 }
 
-const struct call exec_calls[] = {{SYS_execve, on_execve}, {0, NULL}};
+const struct call exec_calls[] = {{on_execve, CALLS(SYS_execve)}, {0}};

@@ -302,19 +302,14 @@ static long on_statfs(struct thread *t)
 }
 
 const struct call file_calls[] = {
-    {SYS_fsync, on_fsync},
-    {SYS_fdatasync, on_fsync},
-    {SYS_sync, on_sync},
-    {SYS_syncfs, on_sync},
-    {SYS_sync_file_range, call_succeeds}, /* It promises no durability. */
-    {SYS_fadvise64, call_succeeds},
-    {SYS_readahead, call_succeeds},
-    {SYS_lseek, on_lseek},
-    {SYS_ftruncate, on_resize},
-    {SYS_fallocate, on_resize},
-    {SYS_getdents64, on_getdents},
-    {SYS_fstat, on_fstat},
-    {SYS_statfs, on_statfs},
-    {SYS_fstatfs, on_statfs},
-    {0, NULL},
+    {on_fsync, CALLS(SYS_fsync, SYS_fdatasync)},
+    {on_sync, CALLS(SYS_sync, SYS_syncfs)},
+    {call_succeeds, CALLS(SYS_sync_file_range)}, /* It promises no durability. */
+    {call_succeeds, CALLS(SYS_fadvise64, SYS_readahead)},
+    {on_lseek, CALLS(SYS_lseek)},
+    {on_resize, CALLS(SYS_ftruncate, SYS_fallocate)},
+    {on_getdents, CALLS(SYS_getdents64)},
+    {on_fstat, CALLS(SYS_fstat)},
+    {on_statfs, CALLS(SYS_statfs, SYS_fstatfs)},
+    {0},
 };

@@ -114,4 +114,4 @@ static long on_futex(struct thread *t)
 }
 
 const struct call futex_calls[] = {
-    {SYS_futex, on_futex}, {SYS_set_robust_list, call_succeeds}, {0, NULL}};
+    {on_futex, CALLS(SYS_futex)}, {call_succeeds, CALLS(SYS_set_robust_list)}, {0}};

@@ -191,10 +191,11 @@ static long on_sendfile(struct thread *t)
 }
 
 const struct call io_calls[] = {
-    {SYS_read, on_plain},        {SYS_write, on_plain},        {SYS_pread64, on_plain},
-    {SYS_pwrite64, on_plain},    {SYS_readv, on_vector},       {SYS_writev, on_vector},
-    {SYS_preadv, on_vector},     {SYS_pwritev, on_vector},     {SYS_preadv2, on_vector},
-    {SYS_pwritev2, on_vector},   {SYS_recvfrom, on_addressed}, {SYS_sendto, on_addressed},
-    {SYS_recvmsg, on_message},   {SYS_sendmsg, on_message},    {SYS_recvmmsg, on_messages},
-    {SYS_sendmmsg, on_messages}, {SYS_sendfile, on_sendfile},  {0, NULL},
+    {on_plain, CALLS(SYS_read, SYS_write, SYS_pread64, SYS_pwrite64)},
+    {on_vector, CALLS(SYS_readv, SYS_writev, SYS_preadv, SYS_pwritev, SYS_preadv2, SYS_pwritev2)},
+    {on_addressed, CALLS(SYS_recvfrom, SYS_sendto)},
+    {on_message, CALLS(SYS_recvmsg, SYS_sendmsg)},
+    {on_messages, CALLS(SYS_recvmmsg, SYS_sendmmsg)},
+    {on_sendfile, CALLS(SYS_sendfile)},
+    {0},
 };

@@ -263,10 +263,12 @@ static inline long put(const struct thread *t, uint64_t address, const void *dat
 
 /* ---- table.c ------------------------------------------------------------------------------- */
 
+/* A handler and the system calls that it serves. */
 struct call {
-    long number;
     long (*handle)(struct thread *t); /* NULL ends a family's rows. */
+    const long *numbers;              /* Terminated by -1. */
 };
+#define CALLS(...) ((const long[]){__VA_ARGS__, -1})
 extern const struct call descriptor_calls[], epoll_calls[], exec_calls[], file_calls[],
     futex_calls[], io_calls[], lock_calls[], memory_calls[], path_calls[], pipe_calls[],
     poll_calls[], process_calls[], signal_calls[], socket_calls[], system_calls[], time_calls[],

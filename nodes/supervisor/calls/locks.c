@@ -120,4 +120,4 @@ static long on_flock(struct thread *t)
     return change(t, file->inode, wanted, !(operation & LOCK_UN), !(operation & LOCK_NB));
 }
 
-const struct call lock_calls[] = {{SYS_flock, on_flock}, {0, NULL}};
+const struct call lock_calls[] = {{on_flock, CALLS(SYS_flock)}, {0}};

@@ -341,17 +341,14 @@ static long on_shmctl(struct thread *t)
 }
 
 const struct call memory_calls[] = {
-    {SYS_shmget, on_shmget},
-    {SYS_shmat, on_shmat},
-    {SYS_shmdt, on_shmdt},
-    {SYS_shmctl, on_shmctl},
-    {SYS_mmap, on_mmap},
-    {SYS_msync, on_msync},
-    {SYS_mincore, on_mincore},
-    {SYS_memfd_create, on_memfd_create},
-    {SYS_mlock, call_succeeds},
-    {SYS_munlock, call_succeeds},
-    {SYS_mlockall, call_succeeds},
-    {SYS_munlockall, call_succeeds},
-    {0, NULL},
+    {on_shmget, CALLS(SYS_shmget)},
+    {on_shmat, CALLS(SYS_shmat)},
+    {on_shmdt, CALLS(SYS_shmdt)},
+    {on_shmctl, CALLS(SYS_shmctl)},
+    {on_mmap, CALLS(SYS_mmap)},
+    {on_msync, CALLS(SYS_msync)},
+    {on_mincore, CALLS(SYS_mincore)},
+    {on_memfd_create, CALLS(SYS_memfd_create)},
+    {call_succeeds, CALLS(SYS_mlock, SYS_munlock, SYS_mlockall, SYS_munlockall)},
+    {0},
 };

@@ -156,8 +156,5 @@ static long on_eventfd(struct thread *t)
     return descriptor_add(t, &counter->file, 0, flags & O_CLOEXEC);
 }
 
-const struct call pipe_calls[] = {{SYS_pipe, on_pipe},
-                                  {SYS_pipe2, on_pipe},
-                                  {SYS_eventfd, on_eventfd},
-                                  {SYS_eventfd2, on_eventfd},
-                                  {0, NULL}};
+const struct call pipe_calls[] = {
+    {on_pipe, CALLS(SYS_pipe, SYS_pipe2)}, {on_eventfd, CALLS(SYS_eventfd, SYS_eventfd2)}, {0}};

@@ -117,8 +117,5 @@ static long on_select(struct thread *t)
     return ready;
 }
 
-const struct call poll_calls[] = {{SYS_poll, on_poll},
-                                  {SYS_ppoll, on_poll},
-                                  {SYS_select, on_select},
-                                  {SYS_pselect6, on_select},
-                                  {0, NULL}};
+const struct call poll_calls[] = {
+    {on_poll, CALLS(SYS_poll, SYS_ppoll)}, {on_select, CALLS(SYS_select, SYS_pselect6)}, {0}};

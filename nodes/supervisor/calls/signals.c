@@ -338,16 +338,13 @@ static long on_signalfd(struct thread *t)
 }
 
 const struct call signal_calls[] = {
-    {SYS_rt_sigaction, on_sigaction},
-    {SYS_rt_sigprocmask, on_sigprocmask},
-    {SYS_rt_sigpending, on_sigpending},
-    {SYS_rt_sigsuspend, on_suspend},
-    {SYS_pause, on_suspend},
-    {SYS_rt_sigtimedwait, on_sigtimedwait},
-    {SYS_kill, on_kill},
-    {SYS_tkill, on_tkill},
-    {SYS_tgkill, on_tkill},
-    {SYS_signalfd, on_signalfd},
-    {SYS_signalfd4, on_signalfd},
-    {0, NULL},
+    {on_sigaction, CALLS(SYS_rt_sigaction)},
+    {on_sigprocmask, CALLS(SYS_rt_sigprocmask)},
+    {on_sigpending, CALLS(SYS_rt_sigpending)},
+    {on_suspend, CALLS(SYS_rt_sigsuspend, SYS_pause)},
+    {on_sigtimedwait, CALLS(SYS_rt_sigtimedwait)},
+    {on_kill, CALLS(SYS_kill)},
+    {on_tkill, CALLS(SYS_tkill, SYS_tgkill)},
+    {on_signalfd, CALLS(SYS_signalfd, SYS_signalfd4)},
+    {0},
 };

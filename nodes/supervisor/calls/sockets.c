@@ -528,17 +528,14 @@ static long on_get_name(struct thread *t)
 }
 
 const struct call socket_calls[] = {
-    {SYS_socket, on_socket},
-    {SYS_socketpair, on_socket},
-    {SYS_bind, on_bind},
-    {SYS_listen, on_listen},
-    {SYS_accept, on_accept},
-    {SYS_accept4, on_accept},
-    {SYS_connect, on_connect},
-    {SYS_shutdown, on_shutdown},
-    {SYS_getsockname, on_get_name},
-    {SYS_getpeername, on_get_name},
-    {SYS_getsockopt, on_getsockopt},
-    {SYS_setsockopt, on_setsockopt},
-    {0, NULL},
+    {on_socket, CALLS(SYS_socket, SYS_socketpair)},
+    {on_bind, CALLS(SYS_bind)},
+    {on_listen, CALLS(SYS_listen)},
+    {on_accept, CALLS(SYS_accept, SYS_accept4)},
+    {on_connect, CALLS(SYS_connect)},
+    {on_shutdown, CALLS(SYS_shutdown)},
+    {on_get_name, CALLS(SYS_getsockname, SYS_getpeername)},
+    {on_getsockopt, CALLS(SYS_getsockopt)},
+    {on_setsockopt, CALLS(SYS_setsockopt)},
+    {0},
 };

@@ -16,7 +16,9 @@ static handler_fn handler_of(long number)
     if (!handlers[SYS_read]) {
         for (const struct call *const *family = families; *family; family++) {
             for (const struct call *call = *family; call->handle; call++) {
-                handlers[call->number] = call->handle;
+                for (const long *each = call->numbers; *each >= 0; each++) {
+                    handlers[*each] = call->handle;
+                }
             }
         }
     }

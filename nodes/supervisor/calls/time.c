@@ -143,14 +143,13 @@ static long on_sched_yield(struct thread *t)
 }
 
 const struct call time_calls[] = {
-    {SYS_clock_gettime, on_clock_gettime},
-    {SYS_clock_getres, on_clock_getres},
-    {SYS_gettimeofday, on_gettimeofday},
-    {SYS_time, on_time},
-    {SYS_times, on_times},
-    {SYS_getrusage, on_getrusage},
-    {SYS_nanosleep, on_sleep},
-    {SYS_clock_nanosleep, on_sleep},
-    {SYS_sched_yield, on_sched_yield},
-    {0, NULL},
+    {on_clock_gettime, CALLS(SYS_clock_gettime)},
+    {on_clock_getres, CALLS(SYS_clock_getres)},
+    {on_gettimeofday, CALLS(SYS_gettimeofday)},
+    {on_time, CALLS(SYS_time)},
+    {on_times, CALLS(SYS_times)},
+    {on_getrusage, CALLS(SYS_getrusage)},
+    {on_sleep, CALLS(SYS_nanosleep, SYS_clock_nanosleep)},
+    {on_sched_yield, CALLS(SYS_sched_yield)},
+    {0},
 };

@@ -246,16 +246,11 @@ static long on_alarm(struct thread *t)
 }
 
 const struct call timer_calls[] = {
-    {SYS_timerfd_create, on_timerfd_create},
-    {SYS_timerfd_settime, on_timerfd_time},
-    {SYS_timerfd_gettime, on_timerfd_time},
-    {SYS_timer_create, on_timer_create},
-    {SYS_timer_settime, on_timer},
-    {SYS_timer_gettime, on_timer},
-    {SYS_timer_getoverrun, on_timer},
-    {SYS_timer_delete, on_timer},
-    {SYS_setitimer, on_itimer},
-    {SYS_getitimer, on_itimer},
-    {SYS_alarm, on_alarm},
-    {0, NULL},
+    {on_timerfd_create, CALLS(SYS_timerfd_create)},
+    {on_timerfd_time, CALLS(SYS_timerfd_settime, SYS_timerfd_gettime)},
+    {on_timer_create, CALLS(SYS_timer_create)},
+    {on_timer, CALLS(SYS_timer_settime, SYS_timer_gettime, SYS_timer_getoverrun, SYS_timer_delete)},
+    {on_itimer, CALLS(SYS_setitimer, SYS_getitimer)},
+    {on_alarm, CALLS(SYS_alarm)},
+    {0},
 };

@@ -37,8 +37,7 @@ static void image_write(struct image *image, uint64_t offset, const uint8_t *dat
     }
     while (offset < end) {
         uint8_t **page = &image->pages[offset / PAGE];
-        const size_t room = PAGE - offset % PAGE;
-        const size_t part = room < end - offset ? room : end - offset;
+        const size_t part = sim_min(PAGE - offset % PAGE, end - offset);
         *page = *page ? *page : disk_alloc(PAGE);
         memcpy(*page + offset % PAGE, data, part);
         data += part;
