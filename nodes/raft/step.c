@@ -55,23 +55,14 @@ static void on_heartbeat_timer(struct raft *r, struct sim_env *env)
 
 static void on_timer(struct raft *r, struct sim_env *env, uint32_t timer)
 {
-    switch (timer) {
-    case RAFT_TIMER_ELECTION:
+    if (timer == RAFT_TIMER_ELECTION) {
         raft_on_election_timer(r, env);
-        break;
-    case RAFT_TIMER_HEARTBEAT:
+    } else if (timer == RAFT_TIMER_HEARTBEAT) {
         on_heartbeat_timer(r, env);
-        break;
-    case RAFT_TIMER_TRANSFER:
+    } else if (timer == RAFT_TIMER_TRANSFER) {
         raft_on_transfer_timer(r, env);
-        break;
-    case RAFT_TIMER_BATCH:
-        if (r->role == SIM_ROLE_LEADER) {
-            raft_batch_end(r, env);
-        }
-        break;
-    default:
-        break;
+    } else if (timer == RAFT_TIMER_BATCH && r->role == SIM_ROLE_LEADER) {
+        raft_batch_end(r, env);
     }
 }
 

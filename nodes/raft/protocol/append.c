@@ -22,7 +22,7 @@ static uint64_t ackable(const struct raft *r)
     if (raft_has_bug(r, RAFT_R25)) {
         return r->log.durable;
     }
-    return r->verified < r->log.durable ? r->verified : r->log.durable;
+    return sim_min(r->verified, r->log.durable);
 }
 
 void raft_acknowledge(struct raft *r, struct sim_env *env)
@@ -81,8 +81,7 @@ static uint64_t hint_for(const struct raft *r, uint64_t prev_index)
 static bool append_new(struct raft *r, struct sim_env *env, const struct raft_message *append)
 {
     if (raft_has_bug(r, RAFT_R09)) {
-        const uint64_t from = append->a > r->snapshot.index ? append->a : r->snapshot.index;
-        raft_log_truncate(r, env, from + 1);
+        raft_log_truncate(r, env, sim_max(append->a, r->snapshot.index) + 1);
     }
     for (uint32_t i = 0; i < append->flags; i++) {
         struct raft_entry entry;
@@ -144,6 +143,6 @@ void raft_on_append(struct raft *r, struct sim_env *env, uint32_t from,
     r->verified = sim_max(r->verified, checked);
     /* Only up to the entries that this leader has checked: later ones may conflict (3.5). */
     const uint64_t bound = raft_has_bug(r, RAFT_R26) ? r->log.last : checked;
-    raft_commit_to(r, env, append->c < bound ? append->c : bound);
+    raft_commit_to(r, env, sim_min(append->c, bound));
     r->due |= append->flags == 0 || checked <= ackable(r) ? RAFT_DUE_ANSWER : RAFT_DUE_ACK;
 }

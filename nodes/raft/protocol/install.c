@@ -137,22 +137,18 @@ static void send_bytes(struct raft *r, struct sim_env *env, uint32_t place, uint
 static uint32_t next_chunk_bytes(const struct raft *r, uint32_t chunk_bytes, uint64_t silent_ns)
 {
     const bool late = silent_ns > r->config.election_low_ns / 2;
-    const uint32_t next_bytes = late ? chunk_bytes / 2 : 2 * chunk_bytes;
-    return next_bytes > SMALL_CHUNK_BYTES ? next_bytes : SMALL_CHUNK_BYTES;
+    return (uint32_t)sim_max(late ? chunk_bytes / 2 : 2 * chunk_bytes, SMALL_CHUNK_BYTES);
 }
 
 void raft_install_send(struct raft *r, struct sim_env *env, uint32_t place)
 {
     struct raft_peer *peer = &r->peers[place];
-    const uint32_t most_bytes = r->config.snapshot_chunk_bytes;
     peer->catching_up = true;
     peer->catch_up_ns = sim_monotonic_ns(env);
     if (peer->chunk_bytes == 0) {
         peer->chunk_bytes = SMALL_CHUNK_BYTES;
     }
-    if (peer->chunk_bytes > most_bytes) {
-        peer->chunk_bytes = most_bytes;
-    }
+    peer->chunk_bytes = (uint32_t)sim_min(peer->chunk_bytes, r->config.snapshot_chunk_bytes);
     send_bytes(r, env, place, peer->chunk_bytes);
     peer->chunk_number = peer->install_count;
 }

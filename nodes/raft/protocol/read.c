@@ -105,7 +105,7 @@ static uint64_t promise(struct raft *r, const struct sim_env *env)
     if (r->config.read_mode != RAFT_READ_LEASE) {
         return 0;
     }
-    r->promise_end_ns = end_ns > r->promise_end_ns ? end_ns : r->promise_end_ns;
+    r->promise_end_ns = sim_max(r->promise_end_ns, end_ns);
     const bool durable = r->promise_ns >= length_ns && r->hard_durable >= r->promise_version;
     return durable ? length_ns : 0;
 }

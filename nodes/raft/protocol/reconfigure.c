@@ -160,7 +160,7 @@ static uint64_t slowest(const struct raft *r, uint64_t newcomers, uint64_t *sum)
     uint64_t least = UINT64_MAX;
     for (; newcomers != 0; newcomers &= newcomers - 1) {
         const struct raft_peer *peer = &r->peers[place_of(newcomers)];
-        least = peer->match < least ? peer->match : least;
+        least = sim_min(least, peer->match);
         *sum += (peer->match << 32) + peer->offset_bytes;
     }
     return least;

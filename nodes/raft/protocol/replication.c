@@ -141,8 +141,7 @@ static void adapt_window(const struct raft *r, const struct sim_env *env, struct
     }
     const uint64_t sent = peer->next - 1 - peer->match;
     if (peer->timed != 0) {
-        const uint64_t half = (sent < peer->window ? sent : peer->window) / 2;
-        peer->window = half > NARROW_WINDOW ? half : NARROW_WINDOW;
+        peer->window = sim_max(sim_min(sent, peer->window) / 2, NARROW_WINDOW);
     }
     peer->timed = sent > 0 ? peer->next - 1 : 0;
     peer->timed_ns = now_ns;
@@ -270,8 +269,8 @@ static void back_up(struct raft *r, struct sim_env *env, uint32_t place, uint64_
     if (rejected == peer->match && peer->flow == RAFT_FLOW_PROBE && !raft_has_bug(r, RAFT_R61)) {
         peer->match = 0; /* It lacks an entry that it had acknowledged: its disk was lost. */
     }
-    const uint64_t equal = hint < rejected ? hint : rejected - 1;
-    peer->next = (equal > peer->match ? equal : peer->match) + 1;
+    const uint64_t equal = sim_min(hint, rejected - 1);
+    peer->next = sim_max(equal, peer->match) + 1;
     peer->flow = RAFT_FLOW_PROBE;
     peer->window = NARROW_WINDOW;
     peer->timed = 0;
@@ -305,13 +304,10 @@ static void acknowledged(struct raft *r, struct sim_env *env, uint32_t place, ui
     struct raft_peer *peer = &r->peers[place];
     const bool progress = index > peer->match;
     if (progress) {
-        const uint64_t more = index - peer->match;
-        peer->window += more < peer->window ? more : peer->window;
+        peer->window += sim_min(index - peer->match, peer->window);
         peer->match = index;
     }
-    if (peer->next <= peer->match) {
-        peer->next = peer->match + 1;
-    }
+    peer->next = sim_max(peer->next, peer->match + 1);
     if (SIM_LIKELY(peer->next >= r->log.first)) { /* Otherwise it needs the snapshot. */
         peer->snapshot = 0;
         peer->flow = RAFT_FLOW_REPLICATE;
@@ -346,7 +342,7 @@ void raft_on_append_reply(struct raft *r, struct sim_env *env, uint32_t from,
         if (reply->b >= r->peers[place].timed) {
             r->peers[place].timed = 0;
         }
-        acknowledged(r, env, place, reply->a < r->log.last ? reply->a : r->log.last);
+        acknowledged(r, env, place, sim_min(reply->a, r->log.last));
     } else {
         back_up(r, env, place, reply->a, reply->b);
     }

@@ -92,8 +92,7 @@ void raft_pause_disk_watch(struct raft *r, const struct sim_env *env)
 /* The average of syncs with one more: each new one has a quarter of the weight. */
 static uint64_t average_with(const struct raft *r, uint64_t sync_ns)
 {
-    const uint64_t most_ns = 2 * r->config.slow_disk_ns;
-    return (3 * r->sync_average_ns + (sync_ns < most_ns ? sync_ns : most_ns)) / 4;
+    return (3 * r->sync_average_ns + sim_min(sync_ns, 2 * r->config.slow_disk_ns)) / 4;
 }
 
 void raft_watch_disk(struct raft *r, struct sim_env *env)

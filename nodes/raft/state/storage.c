@@ -110,8 +110,7 @@ static enum raft_record read_hard(struct raft *r, struct sim_env *env, uint64_t 
             r->term = term;
             r->vote = vote == 0 ? SIM_NOBODY : (uint32_t)(vote - 1);
         }
-        const uint64_t promise_ns = sim_get64(record + 16);
-        r->promise_ns = promise_ns > r->promise_ns ? promise_ns : r->promise_ns;
+        r->promise_ns = sim_max(r->promise_ns, sim_get64(record + 16));
     }
     return state;
 }
