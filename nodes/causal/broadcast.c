@@ -8,8 +8,7 @@ static void put_write(struct store *s, const struct causal_write *write)
 {
     store_put(s, write->origin);
     store_put_words(s, write->vector, s->size);
-    store_put(s, write->timestamp.time);
-    store_put(s, write->timestamp.count);
+    STORE_PUT(s, write->timestamp.time, write->timestamp.count);
     store_put_operation(s, &write->operation);
 }
 

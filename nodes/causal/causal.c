@@ -142,12 +142,7 @@ static void other(void *state, const struct sim_event *event)
     }
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, causal_message, causal_gossip, message,
-                                                   other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, causal_message, causal_gossip, message, other)
 
 /* ---- The kind ---- */
 

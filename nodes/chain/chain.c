@@ -121,8 +121,7 @@ const struct sim_node_kind chain_kind = {
         "Chain replication, a linearizable store: writes enter at the head, and the tail answers.",
     .state_bytes = sizeof(struct chain),
     .event = on_event,
-    .message_names =
-        (const char *const[]){PAXOS_MESSAGE_NAMES, "relay", "update", "missing", "ack", NULL},
+    .message_names = NODE_NAMES(PAXOS_MESSAGE_NAMES, "relay", "update", "missing", "ack"),
     .replies = (const char *const[]){PAXOS_REPLIES, "ack", NULL},
     .timer_names = (const char *const[]){PAXOS_TIMER_NAMES, "tick", NULL},
     .settings = settings,

@@ -59,8 +59,7 @@ static void put_stamps(struct clocks *c)
     if (sim_random_between(s->env, 1, FORK_ONE_IN) == 1) {
         (void)itc_fork(&own->tree, &given);
     }
-    store_put_words(
-        s, (const uint64_t[]){c->events, own->lamport, own->hybrid.time, own->hybrid.count}, 4);
+    STORE_PUT(s, c->events, own->lamport, own->hybrid.time, own->hybrid.count);
     store_put_words(s, own->vector, s->size);
     put_tree(s, given.id);
     put_tree(s, own->tree.event);
@@ -210,11 +209,7 @@ static void start(void *state)
     store_send_durable(s, s->self);
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, replay, start, message, other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, replay, start, message, other)
 
 static const struct sim_tell_info tells[CLOCKS_TELL_COUNT] = {
     {"event", (const char *const[]){"number", "lamport", "sender", "sent", NULL}},

@@ -166,11 +166,7 @@ static void start(void *state)
     shop_recover(shop);
 }
 
-static void shop_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(shop_event, init, store_replay_rows, start, receive, other)
 
 static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

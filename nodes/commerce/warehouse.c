@@ -259,12 +259,7 @@ static void init(void *state)
     w->draws = STORE_TABLE(struct draw);
 }
 
-static void warehouse_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, watch_locks, receive,
-                                                   other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(warehouse_event, init, store_replay_rows, watch_locks, receive, other)
 
 static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

@@ -103,12 +103,7 @@ static void on_other(void *state, const struct sim_event *event)
     }
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, dynamo_replay, start, on_message,
-                                                   on_other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, dynamo_replay, start, on_message, on_other)
 
 static const struct sim_setting settings[] = {
 #define SETTING(name, ...) __VA_ARGS__,
@@ -214,8 +209,7 @@ const struct sim_node_kind dynamo_kind = {
     .checks = dynamo_checks,
     .check_count = DYNAMO_CHECK_COUNT,
     .protocols = (const struct sim_protocol *const[]){&dynamo_protocol, NULL},
-    .replies =
-        (const char *const[]){"put_result", "get_result", "handoff_result", "gossip_result", NULL},
+    .replies = NODE_NAMES("put_result", "get_result", "handoff_result", "gossip_result"),
     .operations = operations,
     .operation_count = sizeof operations / sizeof *operations,
     .objects = 1U << SIM_OBJECT_REGISTER | 1U << SIM_OBJECT_LIST | 1U << SIM_OBJECT_SET |

@@ -115,11 +115,7 @@ static void start(void *state)
     }
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, NULL, start, on_message, on_other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, NULL, start, on_message, on_other)
 
 void pbs_review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

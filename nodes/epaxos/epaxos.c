@@ -170,11 +170,7 @@ static void other(void *state, const struct sim_event *event)
     }
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, replay, start, message, other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, replay, start, message, other)
 
 /* ---- The kind ---- */
 
@@ -240,9 +236,8 @@ const struct sim_node_kind epaxos_kind = {
     .summary = "Egalitarian Paxos: a linearizable key-value store without a leader.",
     .state_bytes = sizeof(struct epaxos),
     .event = on_event,
-    .message_names =
-        (const char *const[]){"pre_accept", "pre_accept_ok", "accept", "accept_ok", "commit",
-                              "prepare", "prepare_ok", "beacon", "beacon_ok", NULL},
+    .message_names = NODE_NAMES("pre_accept", "pre_accept_ok", "accept", "accept_ok", "commit",
+                                "prepare", "prepare_ok", "beacon", "beacon_ok"),
     .replies = (const char *const[]){"pre_accept_ok", "accept_ok", "prepare_ok", "beacon_ok", NULL},
     .timer_names = (const char *const[]){"beacon", NULL},
     .settings = settings,

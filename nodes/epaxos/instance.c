@@ -104,10 +104,8 @@ void epaxos_compose(struct epaxos *e, uint32_t kind, const struct epaxos_instanc
                     const struct epaxos_vote *vote)
 {
     struct store *s = &e->store;
-    const uint64_t words[] = {instance->owner, instance->number,  vote->promised, vote->accepted,
-                              vote->status,    vote->fast_quorum, vote->value.seq};
-    store_begin(s, kind);
-    store_put_words(s, words, sizeof words / sizeof *words);
+    STORE_PACKET(s, kind, instance->owner, instance->number, vote->promised, vote->accepted,
+                 vote->status, vote->fast_quorum, vote->value.seq);
     store_put_words(s, vote->value.deps, s->size);
     store_put_operation(s, &vote->value.operation);
 }

@@ -202,11 +202,7 @@ static void start(void *state)
     /* No request outlives a restart. */
 }
 
-static void accounts_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, serve};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(accounts_event, init, store_replay_rows, start, receive, serve)
 
 static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

@@ -189,7 +189,7 @@ static void end(struct event_store *es, struct transaction *t, const struct stor
 {
     es_begin(&es->store, row ? ES_APPENDED : ES_CONFLICT, &t->command);
     if (row) {
-        store_put_words(&es->store, (uint64_t[]){row->event, row->position}, 2);
+        STORE_PUT(&es->store, row->event, row->position);
     }
     store_send_durable(&es->store, t->from);
     *t = (struct transaction){0};
@@ -250,7 +250,7 @@ static void serve_load(struct event_store *es, struct store_packet *request)
     es_begin(&es->store, ES_LOADED, &operation);
     store_put(&es->store, version);
     while ((row = look_up(es, &es->by_version, operation.key * ES_VERSIONS + ++version))) {
-        store_put_words(&es->store, (uint64_t[]){row->event, row->time_ns}, 2);
+        STORE_PUT(&es->store, row->event, row->time_ns);
     }
     store_send_durable(&es->store, request->from);
 }
@@ -271,7 +271,7 @@ static void serve_poll(struct event_store *es, struct store_packet *request)
         const struct stored *row =
             store_find(&es->log, request->left > 0 ? store_take(request) : ++position);
         if (row) {
-            store_put_words(&es->store, (uint64_t[]){row->position, row->event}, 2);
+            STORE_PUT(&es->store, row->position, row->event);
             count++;
         }
     }
@@ -339,11 +339,7 @@ static void start(void *state)
     }
 }
 
-static void event_store_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(event_store_event, init, store_replay_rows, start, receive, other)
 
 static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

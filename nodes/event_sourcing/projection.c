@@ -172,10 +172,8 @@ static void serve_query(struct projection *p, struct store_packet *request)
         account_of(p, c->generation - (c->old_position > 0), query.key);
     const bool current = store_take(request) <= sim_max(c->position, c->old_position);
     es_begin(&p->store, ES_RESULT, &query);
-    store_put_words(&p->store,
-                    (uint64_t[]){current ? SIM_ANSWER_OK : SIM_ANSWER_REFUSED, account.balance,
-                                 account.version},
-                    3);
+    STORE_PUT(&p->store, current ? SIM_ANSWER_OK : SIM_ANSWER_REFUSED, account.balance,
+              account.version);
     store_send(&p->store, request->from);
 }
 
@@ -230,11 +228,7 @@ static void start(void *state)
     subscribe(p);
 }
 
-static void projection_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, start, receive, other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(projection_event, init, store_replay_rows, start, receive, other)
 
 static void review(const struct sim_plan *plan, uint32_t group, struct sim_review *review)
 {

@@ -88,12 +88,7 @@ static void other(void *state, const struct sim_event *event)
     }
 }
 
-static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, paxos_replay, paxos_start, paxos_message,
-                                                   other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(on_event, init, paxos_replay, paxos_start, paxos_message, other)
 
 const struct sim_node_kind multi_paxos_kind = {
     .name = "multi_paxos",

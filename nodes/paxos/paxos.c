@@ -27,30 +27,19 @@ void paxos_start(void *state)
 void paxos_message(void *state, struct store_packet *message)
 {
     struct paxos *p = state;
-    switch (message->kind) {
-    case PAXOS_PREPARE:
+    if (message->kind == PAXOS_PREPARE) {
         paxos_on_prepare(p, message);
-        break;
-    case PAXOS_PROMISE:
+    } else if (message->kind == PAXOS_PROMISE) {
         paxos_on_promise(p, message);
-        break;
-    case PAXOS_ACCEPT:
+    } else if (message->kind == PAXOS_ACCEPT) {
         paxos_on_accept(p, message);
-        break;
-    case PAXOS_ACCEPTED:
+    } else if (message->kind == PAXOS_ACCEPTED) {
         paxos_on_accepted(p, message);
-        break;
-    case PAXOS_REJECTED:
+    } else if (message->kind == PAXOS_REJECTED) {
         paxos_raise(p, store_take(message));
-        break;
-    case PAXOS_FORWARD:
-        if (p->role == SIM_ROLE_LEADER) {
-            const struct sim_operation operation = store_take_operation(message);
-            paxos_propose(p, &operation);
-        }
-        break;
-    default:
-        break;
+    } else if (message->kind == PAXOS_FORWARD && p->role == SIM_ROLE_LEADER) {
+        const struct sim_operation operation = store_take_operation(message);
+        paxos_propose(p, &operation);
     }
 }
 

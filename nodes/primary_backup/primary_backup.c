@@ -194,12 +194,7 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
     }
 }
 
-static void monitor_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init_monitor, replay, start_monitor, on_message,
-                                                   on_other};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(monitor_event, init_monitor, replay, start_monitor, on_message, on_other)
 
 /* ---- Tables -------------------------------------------------------------------------------- */
 

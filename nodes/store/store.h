@@ -73,15 +73,23 @@ struct store_handlers {
 /* The body of a kind's `event`. */
 void store_event(void *state, struct sim_env *env, const struct sim_event *event,
                  const struct store_handlers *handlers);
+/* Define `name` as an `event` that only calls store_event() with these struct store_handlers. */
+#define STORE_DEFINE_EVENT(name, ...)                                                              \
+    static void name(void *state, struct sim_env *env, const struct sim_event *event)              \
+    {                                                                                              \
+        static const struct store_handlers handlers = {__VA_ARGS__};                               \
+        store_event(state, env, event, &handlers);                                                 \
+    }
 
 void store_begin(struct store *s, uint32_t kind);
 void store_put(struct store *s, uint64_t word);
 void store_put_words(struct store *s, const uint64_t *words, uint32_t count);
 void store_put_operation(struct store *s, const struct sim_operation *operation);
+#define STORE_PUT(s, ...)                                                                          \
+    store_put_words(s, (const uint64_t[]){__VA_ARGS__},                                            \
+                    sizeof((uint64_t[]){__VA_ARGS__}) / sizeof(uint64_t))
 /* Compose a packet from a kind and its words. */
-#define STORE_PACKET(s, kind, ...)                                                                 \
-    (store_begin(s, kind), store_put_words(s, (const uint64_t[]){__VA_ARGS__},                     \
-                                           sizeof((uint64_t[]){__VA_ARGS__}) / sizeof(uint64_t)))
+#define STORE_PACKET(s, kind, ...) (store_begin(s, kind), STORE_PUT(s, __VA_ARGS__))
 /* Compose a copy of the unread part of a packet. */
 void store_copy(struct store *s, struct store_packet packet);
 

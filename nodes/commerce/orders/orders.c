@@ -179,14 +179,11 @@ static void charged(struct orders *s, struct sim_env *env, struct order *order)
 /* A free slot; NULL without memory. */
 static struct order *new_order(struct orders *s, struct sim_env *env)
 {
-    for (uint32_t i = 0; i < s->capacity; i++) {
-        if (s->orders[i].stage == FREE) {
-            return &s->orders[i];
-        }
+    uint32_t i = 0;
+    while (i < s->capacity && s->orders[i].stage != FREE) {
+        i++;
     }
-    const uint32_t first = s->capacity;
-    return node_grow(env, &s->orders, &s->capacity, first, sizeof *s->orders) ? &s->orders[first]
-                                                                              : NULL;
+    return node_grow(env, &s->orders, &s->capacity, i, sizeof *s->orders) ? &s->orders[i] : NULL;
 }
 
 static void asked_for(struct orders *s, struct sim_env *env, const struct sim_operation *asked)

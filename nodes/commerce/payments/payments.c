@@ -132,11 +132,7 @@ static void start(void *state)
     sim_publish(p->store.env, FACT_CHARGES, p->charge_count);
 }
 
-static void payments_event(void *state, struct sim_env *env, const struct sim_event *event)
-{
-    static const struct store_handlers handlers = {init, store_replay_rows, start, answer, serve};
-    store_event(state, env, event, &handlers);
-}
+STORE_DEFINE_EVENT(payments_event, init, store_replay_rows, start, answer, serve)
 
 const struct sim_node_kind payments_kind = {
     .name = "payments",
