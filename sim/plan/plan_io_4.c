@@ -4,12 +4,9 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof *(array))
 
-enum { FUNCTION_COUNT_4 = 6, CHECK_COUNT_4 = 38 };
+enum { FUNCTION_COUNT_4 = 6 };
 
-static_assert(SIM_CHECK_MESSAGE_STORM == 22 && SIM_CHECK_MESSAGE_LOG - SIM_CHECK_CONVERGENCE == 16,
-              "format 4 stores checks in the order of enum sim_check");
-
-/* The meaning of each bit in the format's sets of fields. */
+/* The meaning of each bit in the format's three bit sets. */
 static const uint8_t link_fields[] = {SIM_LINK_LATENCY, SIM_LINK_JITTER,        SIM_LINK_USE_BASE,
                                       SIM_LINK_LOSS,    SIM_LINK_BURST,         SIM_LINK_DUPLICATE,
                                       SIM_LINK_REORDER, SIM_LINK_CORRUPT,       SIM_LINK_RATE,
@@ -18,6 +15,44 @@ static const uint8_t link_fields[] = {SIM_LINK_LATENCY, SIM_LINK_JITTER,        
 static const uint8_t disk_fields[] = {SIM_DISK_LATENCY,    SIM_DISK_RATE,        SIM_DISK_CAPACITY,
                                       SIM_DISK_SYNC_ERROR, SIM_DISK_WRITE_ERROR, SIM_DISK_LIE,
                                       SIM_DISK_SURVIVE,    SIM_DISK_TORN,        SIM_DISK_CORRUPT};
+static const uint8_t checks[] = {SIM_CHECK_ELECTION_SAFETY,
+                                 SIM_CHECK_ONE_VOTE_PER_TERM,
+                                 SIM_CHECK_TERM_MONOTONIC,
+                                 SIM_CHECK_LEADER_APPEND_ONLY,
+                                 SIM_CHECK_LOG_MATCHING,
+                                 SIM_CHECK_LEADER_COMPLETENESS,
+                                 SIM_CHECK_STATE_MACHINE_SAFETY,
+                                 SIM_CHECK_COMMIT_DURABLE_QUORUM,
+                                 SIM_CHECK_COMMIT_OWN_TERM,
+                                 SIM_CHECK_COMMIT_MONOTONIC,
+                                 SIM_CHECK_MATCH_HONEST,
+                                 SIM_CHECK_NEXT_AFTER_MATCH,
+                                 SIM_CHECK_ACKED_DURABLE,
+                                 SIM_CHECK_VOTE_UP_TO_DATE,
+                                 SIM_CHECK_LOG_CONTINUITY,
+                                 SIM_CHECK_EXACTLY_ONCE,
+                                 SIM_CHECK_CRASH_FREE,
+                                 SIM_CHECK_LIVENESS,
+                                 SIM_CHECK_LEASE_SAFETY,
+                                 SIM_CHECK_CONFIG_SAFETY,
+                                 SIM_CHECK_SNAPSHOT_SAFETY,
+                                 SIM_CHECK_DISRUPTION_FREE,
+                                 SIM_CHECK_CONVERGENCE,
+                                 SIM_CHECK_LINEARIZABLE,
+                                 SIM_CHECK_STRICT_SERIALIZABLE,
+                                 SIM_CHECK_STRONG_SESSION_SERIALIZABLE,
+                                 SIM_CHECK_SERIALIZABLE,
+                                 SIM_CHECK_SNAPSHOT_ISOLATION,
+                                 SIM_CHECK_READ_COMMITTED,
+                                 SIM_CHECK_SEQUENTIAL,
+                                 SIM_CHECK_CAUSAL_CONVERGENCE,
+                                 SIM_CHECK_CAUSAL_MEMORY,
+                                 SIM_CHECK_CAUSAL,
+                                 SIM_CHECK_PRAM,
+                                 SIM_CHECK_READ_YOUR_WRITES,
+                                 SIM_CHECK_MONOTONIC_READS,
+                                 SIM_CHECK_MONOTONIC_WRITES,
+                                 SIM_CHECK_WRITES_FOLLOW_READS};
 
 static uint32_t read_fields(struct sim_codec *c, const uint8_t *meanings, size_t count)
 {
@@ -183,7 +218,7 @@ static void complete(struct sim_codec *c, struct sim_plan *plan, uint64_t checks
 {
     const uint32_t fault_count = plan->fault_count;
     plan->fault_count = 0;
-    const bool sound = !sim_plan_problem(plan) && checks_on >> CHECK_COUNT_4 == 0;
+    const bool sound = !sim_plan_problem(plan) && checks_on >> COUNT_OF(checks) == 0;
     plan->fault_count = fault_count;
     if (!sound) {
         sim_codec_fail(c, SIM_EINVAL);
@@ -194,11 +229,8 @@ static void complete(struct sim_codec *c, struct sim_plan *plan, uint64_t checks
             find_kind_of_fact(plan, &plan->faults[i].when);
         }
     }
-    for (uint32_t i = 0; i < CHECK_COUNT_4; i++) {
-        /* Later releases added invariants before convergence, beginning with message_storm. */
-        const uint32_t check =
-            i < SIM_CHECK_MESSAGE_STORM ? i : SIM_CHECK_CONVERGENCE + (i - SIM_CHECK_MESSAGE_STORM);
-        if ((checks_on >> i & 1) && !sim_plan_add_checks(plan, check)) {
+    for (size_t i = 0; i < COUNT_OF(checks); i++) {
+        if ((checks_on >> i & 1) && !sim_plan_add_checks(plan, checks[i])) {
             sim_codec_fail(c, SIM_ENOMEM);
         }
     }
