@@ -232,7 +232,7 @@ static bool measure(struct table *table, int *got)
 /* False if the rest of the rows cannot be read. */
 static bool put_table(struct table *table, int got)
 {
-    const char *cells[COLUMNS_MAX];
+    const char *cells[COLUMNS_MAX] = {NULL};
     for (int c = 0; c < table->column_count; c++) {
         cells[c] = sqlite3_column_name(table->rows, c);
     }
