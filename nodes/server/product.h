@@ -31,7 +31,7 @@ enum server_setting {
 };
 
 /* The values of the fact "role"; NULL-terminated. */
-extern const char *const server_roles[];
+#define SERVER_ROLES ((const char *const[]){"starting", "follower", "candidate", "leader", NULL})
 
 /* The meaning of the log lines that match a pattern. */
 struct server_rule {

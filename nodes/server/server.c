@@ -50,9 +50,8 @@ static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
                                      "closes the connections"},
 };
 
-const char *const server_roles[] = {"starting", "follower", "candidate", "leader", NULL};
 static const struct sim_fact facts[] = {
-    [SERVER_FACT_ROLE] = {"role", server_roles},
+    [SERVER_FACT_ROLE] = {"role", SERVER_ROLES},
     [SERVER_FACT_TERM] = {"term", NULL},
     [SERVER_FACT_CONTROLLER] = {"controller", (const char *const[]){"no", "yes", NULL}},
 };

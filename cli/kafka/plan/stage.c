@@ -14,7 +14,6 @@
 #define REQUEST_NS (30 * SIM_S) /* The producers' request.timeout.ms. */
 #define RECORDS_MAX 150000      /* In a run: a few seconds of work. */
 #define SETTLE_NS (10 * SIM_S)
-#define UNCLEAN_INTERVAL "unclean.leader.election.interval.ms"
 #define OPERATOR "rehearsal-operator"
 
 struct builder {
@@ -352,33 +351,6 @@ static void add_steps(struct builder *b, const struct runbook *runbook)
 }
 
 /* ---- The scenario -------------------------------------------------------------------------- */
-
-const char *stage_leaves_out(const struct cluster *c, const char *key)
-{
-    /* clang-format off */
-    static const char *const of_threads[] = {"num.io.threads", "num.network.threads",
-        "queued.max.requests", NULL};
-    static const char *const of_other_work[] = {"consumer_byte_rate", "default.replication.factor",
-        "group.*", "log.cleaner.*", "num.partitions", "offsets.*", "replica.selector.class",
-        "transaction.*", NULL};
-    static const char *const of_kraft[] = {"broker.heartbeat.interval.ms",
-        "broker.session.timeout.ms", "controller.quorum.*", "initial.*", "metadata.log.*",
-        UNCLEAN_INTERVAL, NULL};
-    static const char *const of_zookeeper[] = {"controlled.shutdown.max.retries",
-        "controlled.shutdown.retry.backoff.ms", "leader.imbalance.per.broker.percentage",
-        "zookeeper.*", NULL};
-    /* clang-format on */
-    const struct sim_plan_node *broker = sim_group_node(&c->scenario->plan, c->broker_group);
-    if (properties_lists(of_threads, key) && broker->settings[KAFKA_SET_HANDLER_TIME].low == 0) {
-        return "requests take no time in the model, unless --set gives request.handler.time.us";
-    }
-    if (properties_lists(c->zookeeper ? of_kraft : of_zookeeper, key)) {
-        return c->zookeeper ? "it applies only to KRaft" : "it applies only to ZooKeeper mode";
-    }
-    return properties_lists(of_other_work, key)
-               ? "a rehearsal has no consumers, transactions, compaction or new topics"
-               : NULL;
-}
 
 bool stage_init(struct stage *stage, const struct runbook *runbook, struct cluster *c,
                 uint64_t rate)

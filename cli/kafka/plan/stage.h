@@ -7,6 +7,8 @@
 
 #define STAGE_WARM_UP_NS (75 * SIM_S) /* Before the first step. */
 
+#define UNCLEAN_INTERVAL "unclean.leader.election.interval.ms"
+
 struct stage_phase { /* A step or its change; of a roll, the stop or the return of one broker. */
     uint32_t step;
     uint64_t end_ns;

@@ -174,7 +174,7 @@ static struct server_rule read_rule(struct reader *r, const struct json_at *at)
     }
     const struct json_at role = json_member(at, "role");
     rule.match = string_at(r, at, "match");
-    rule.role = role.json ? choose(r, &role, "role", string_of(r, &role), server_roles) : -1;
+    rule.role = role.json ? choose(r, &role, "role", string_of(r, &role), SERVER_ROLES) : -1;
     rule.controller = flag_at(r, at, "controller");
     rule.term = flag_at(r, at, "term") > 0;
     rule.started = flag_at(r, at, "started") > 0;
