@@ -39,7 +39,7 @@ static bool read_messages(struct jepsen_reader *r, struct edn *edn, uint64_t key
 {
     while (edn_next(edn) > EDN_CLOSE) {
         uint64_t value;
-        int64_t offset;
+        int64_t offset = 0;
         if (!jepsen_is_sequence(edn)) {
             return jepsen_unexpected(r->problem, edn, "a message, [offset value]");
         }
