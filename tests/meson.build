@@ -176,13 +176,7 @@ if not get_option('core_only')
   endif
 endif
 if supervises and criterion_dep.found()
-  probe = executable('probe', files('supervisor/guests/files.c', 'supervisor/guests/machine.c',
-    'supervisor/guests/main.c', 'supervisor/guests/processes.c', 'supervisor/guests/sockets.c'),
-    include_directories: root_inc, dependencies: dependency('threads'),
-    override_options: ['b_sanitize=none', 'b_coverage=false', 'optimization=0'])
-  test_modules += {'supervisor/supervisor': [support_dep, declare_dependency(
-    sources: files('supervisor/rig.c'), link_with: supervisor_lib,
-    compile_args: '-DPROBE="@0@"'.format(probe.full_path()))]}
+  subdir('supervisor')
 endif
 # The suites short, medium, long and release are the tiers of ./check. The sanitizers run the first two, but
 # not those marked plain, because other tests run the same code under them. Those marked slow run under them

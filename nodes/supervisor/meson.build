@@ -8,34 +8,7 @@ if supervises
               '-I', meson.project_source_root(), '-o', '@OUTPUT@', '@INPUT0@', '-T', '@INPUT1@',
               '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'])
   supervisor_sources = files(
-    'calls/descriptors.c',
-    'calls/epoll.c',
-    'calls/exec.c',
-    'calls/files.c',
-    'calls/futex.c',
-    'calls/io.c',
-    'calls/locks.c',
-    'calls/memory.c',
-    'calls/network.c',
-    'calls/output.c',
-    'calls/paths.c',
-    'calls/pipes.c',
-    'calls/poll.c',
-    'calls/proc.c',
-    'calls/processes.c',
-    'calls/signals.c',
-    'calls/socket_options.c',
-    'calls/sockets.c',
-    'calls/system.c',
-    'calls/table.c',
-    'calls/ties.c',
-    'calls/time.c',
-    'calls/timers.c',
     'debugger.c',
-    'disk/bytes.c',
-    'disk/disk.c',
-    'disk/names.c',
-    'disk/tree.c',
     'guest/cpu.c',
     'guest/cures.c',
     'guest/guest.c',
@@ -43,9 +16,14 @@ if supervises
     'guest/watch.c',
     'machine.c',
     'machine_limits.c',
+    'output.c',
     'scheduler.c',
+    'table.c',
   ) + [custom_target('guest_tables', input: vdso, output: 'guest_tables.c',
     command: [find_program('generate.py'), '@OUTPUT@', '@INPUT@', compiler])]
+  foreach part : ['disk', 'files', 'io', 'net', 'tasks']
+    subdir(part)
+  endforeach
 else
   supervisor_sources = files('unavailable.c')
 endif

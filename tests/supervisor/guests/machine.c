@@ -223,20 +223,21 @@ static void unknown_call(void)
     (void)SHOW(syscall(SYS_chroot, "/data"));
 }
 
-const struct probe machine_probes[] = {{"chance", chance},
-                                       {"race", race},
-                                       {"two_tickers", two_tickers},
-                                       {"wait_on_clock", wait_on_clock},
-                                       {"sleep_until_wall", sleep_until_wall},
-                                       {"mapped", mapped},
-                                       {"mapped_by_child", mapped_by_child},
-                                       {"tcp_receiver", tcp_receiver},
-                                       {"tcp_sender", tcp_sender},
-                                       {"udp_receiver", udp_receiver},
-                                       {"udp_sender", udp_sender},
-                                       {"spin", spin},
-                                       {"spin_with_calls", spin_with_calls},
-                                       {"fill_memory", fill_memory},
-                                       {"fork_always", fork_always},
-                                       {"unknown_call", unknown_call},
-                                       {NULL, NULL}};
+static const struct probe probes[] = {{"chance", chance},
+                                      {"race", race},
+                                      {"two_tickers", two_tickers},
+                                      {"wait_on_clock", wait_on_clock},
+                                      {"sleep_until_wall", sleep_until_wall},
+                                      {"mapped", mapped},
+                                      {"mapped_by_child", mapped_by_child},
+                                      {"tcp_receiver", tcp_receiver},
+                                      {"tcp_sender", tcp_sender},
+                                      {"udp_receiver", udp_receiver},
+                                      {"udp_sender", udp_sender},
+                                      {"spin", spin},
+                                      {"spin_with_calls", spin_with_calls},
+                                      {"fill_memory", fill_memory},
+                                      {"fork_always", fork_always},
+                                      {"unknown_call", unknown_call},
+                                      {NULL, NULL}};
+PROBES(probes, INSIDE_ONLY)

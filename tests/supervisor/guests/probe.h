@@ -24,7 +24,14 @@ struct probe {
     const char *name; /* NULL ends a list. */
     void (*run)(void);
 };
-extern const struct probe file_probes[], process_probes[], socket_probes[], machine_probes[];
+
+enum probe_use { AS_ON_LINUX, INSIDE_ONLY };
+void probes_add(const struct probe *list, enum probe_use use);
+#define PROBES(list, use)                                                                          \
+    __attribute__((constructor)) static void add_##list(void)                                      \
+    {                                                                                              \
+        probes_add(list, use);                                                                     \
+    }
 
 static inline long shown(const char *text, long result)
 {

@@ -1,0 +1,6 @@
+supervisor_sources += files(
+  'bytes.c',
+  'disk.c',
+  'names.c',
+  'tree.c',
+)

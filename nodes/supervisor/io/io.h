@@ -1,0 +1,82 @@
+/* Descriptors, and what all kinds of open file share. */
+#ifndef NODES_SUPERVISOR_IO_IO_H
+#define NODES_SUPERVISOR_IO_IO_H
+
+#include "nodes/supervisor/base.h"
+
+extern const struct call descriptor_calls[], epoll_calls[], io_calls[], pipe_calls[], poll_calls[];
+#define IO_FAMILIES descriptor_calls, epoll_calls, io_calls, pipe_calls, poll_calls
+
+/* The guest's side of a read or a write. */
+struct transfer {
+    const struct iovec *parts;
+    size_t part_count;
+    size_t size_bytes;
+    int64_t offset;         /* -1: the file's own. */
+    int flags;              /* MSG_* */
+    uint64_t address;       /* Of a struct sockaddr in the guest; 0: none. */
+    uint32_t address_bytes; /* A read replaces it by the size of the sender's address. */
+    int result_flags;
+};
+
+struct file;
+struct file_type {
+    mode_t mode;
+    long (*read)(struct thread *t, struct file *file, struct transfer *transfer);
+    long (*write)(struct thread *t, struct file *file, struct transfer *transfer);
+    uint32_t (*events)(const struct file *file); /* POLL*. NULL: always ready, like a disk file. */
+    size_t (*readable_bytes)(const struct file *file);
+    void (*close)(struct machine *m, struct file *file);
+};
+
+/* An open file description: the first member of each type's own struct. */
+struct file {
+    const struct file_type *type;
+    uint32_t references;
+    int flags; /* O_* */
+    uint32_t number;
+    uint64_t input_edges;  /* For edge-triggered epoll: how often it has announced data, */
+    uint64_t output_edges; /* or room. */
+    struct inode *inode;   /* NULL: not in the file system. */
+    uint64_t offset;
+};
+
+struct descriptor {
+    struct file *file;
+    bool closes_on_exec;
+};
+
+/* ---- descriptors.c --------------------------------------------------------------------------- */
+
+/* Without a reference; `size_bytes` is that of the type's struct. */
+void *file_new(struct machine *m, const struct file_type *type, size_t size_bytes, int flags);
+void file_release(struct machine *m, struct file *file);
+uint32_t file_events(const struct file *file);
+void file_announce(struct machine *m, struct file *file, bool input, bool output);
+
+struct file *descriptor_file(const struct process *process, int descriptor); /* NULL: closed. */
+/* The file of the call's first argument. */
+struct file *first_file(const struct thread *t);
+/* Give it the lowest free descriptor from `lowest`, or release it. */
+long descriptor_add(struct thread *t, struct file *file, int lowest, bool closes_on_exec);
+/* Two descriptors, stored at `address`. */
+long descriptor_add_pair(struct thread *t, struct file *files[2], uint64_t address, int flags);
+void descriptor_set(struct machine *m, struct process *process, int descriptor, struct file *file,
+                    bool closes_on_exec);
+
+/* ---- io.c ---------------------------------------------------------------------------------- */
+
+/* Copy at most `size_bytes` from or to the guest, after `done_bytes`. Return the count, or -EFAULT.
+ * What is taken is in the machine's buffer. */
+long transfer_take(struct thread *t, const struct transfer *transfer, size_t size_bytes);
+long transfer_give(struct thread *t, const struct transfer *transfer, const void *data,
+                   size_t size_bytes);
+
+/* pipes.c */
+void pipe_new(struct machine *m, struct file *ends[2], int flags);
+void pipe_append(struct machine *m, struct file *writer, const void *data, size_t size_bytes);
+
+/* epoll.c */
+void epolls_forget(struct machine *m, const struct file *file);
+
+#endif

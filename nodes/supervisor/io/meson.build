@@ -1,0 +1,7 @@
+supervisor_sources += files(
+  'descriptors.c',
+  'epoll.c',
+  'io.c',
+  'pipes.c',
+  'poll.c',
+)

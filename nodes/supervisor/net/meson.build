@@ -1,0 +1,5 @@
+supervisor_sources += files(
+  'network.c',
+  'socket_options.c',
+  'sockets.c',
+)

@@ -1,0 +1,2 @@
+probe_sources += files('probe_files.c')
+supervisor_tests += files('test_files.c')

@@ -1,0 +1,209 @@
+/* On the real kernel these use only free ports of the loopback interface. */
+#include "tests/supervisor/guests/probe.h"
+
+#include <arpa/inet.h>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+static struct sockaddr_in address;
+#define ADDRESS (struct sockaddr *)&address, sizeof address
+
+static int bound(int type)
+{
+    const int file = socket(AF_INET, type, 0);
+    address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    (void)SHOW(bind(file, ADDRESS));
+    (void)getsockname(file, (struct sockaddr *)&address, &(socklen_t){sizeof address});
+    return file;
+}
+
+static void connect_pair(int ends[2])
+{
+    const int listener = bound(SOCK_STREAM);
+    ends[0] = socket(AF_INET, SOCK_STREAM, 0);
+    (void)SHOW(listen(listener, 4));
+    (void)SHOW(connect(ends[0], ADDRESS));
+    ends[1] = accept(listener, NULL, NULL);
+    (void)close(listener);
+}
+
+static int error_of(int file)
+{
+    int error = -1;
+    (void)getsockopt(file, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+    return error;
+}
+
+static void connecting(void)
+{
+    const int listener = bound(SOCK_STREAM | SOCK_NONBLOCK);
+    int client = socket(AF_INET, SOCK_STREAM, 0);
+    (void)SHOW(events_of(client));
+    show_read(client);
+    (void)SHOW(send(client, "x", 1, MSG_NOSIGNAL));
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(bind(socket(AF_INET, SOCK_STREAM, 0), ADDRESS));
+    client = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(events_of(client));
+    (void)SHOW(error_of(client));
+    (void)SHOW(error_of(client));
+    (void)SHOW(accept(listener, NULL, NULL));
+    (void)SHOW(listen(listener, 4) + events_of(listener));
+    (void)SHOW(accept(listener, NULL, NULL));
+    client = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(events_of(client) + 1000 * events_of(listener));
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(close(listener) + events_of(client));
+    show_read(client);
+}
+
+static void closing(void)
+{
+    int ends[2];
+    connect_pair(ends);
+    (void)SHOW(write(ends[0], "last", 4) + shutdown(ends[0], SHUT_WR));
+    (void)SHOW(events_of(ends[0]) + 100000 * events_of(ends[1]));
+    (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
+    show_read(ends[1]);
+    show_read(ends[1]);
+    (void)SHOW(write(ends[1], "reply", 5) + close(ends[1]));
+    (void)SHOW(events_of(ends[0]));
+    show_read(ends[0]);
+    connect_pair(ends);
+    (void)SHOW(close(ends[1]) + events_of(ends[0]));
+    (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
+    (void)SHOW(events_of(ends[0]));
+    show_read(ends[0]);
+    (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
+    connect_pair(ends);
+    (void)SHOW(write(ends[0], "unread", 6));
+    (void)SHOW(events_of(ends[1]));
+    (void)SHOW(close(ends[1]));
+    (void)SHOW(events_of(ends[0]));
+    show_read(ends[0]);
+    show_read(ends[0]);
+}
+
+static void streaming(void)
+{
+    static uint8_t block[12 << 20];
+    int ends[2];
+    int waiting = 0;
+    connect_pair(ends);
+    (void)setsockopt(ends[1], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 50000}, 16);
+    show_read(ends[1]);
+    (void)setsockopt(ends[1], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 0}, 16);
+    (void)SHOW(write(ends[0], "peek", 4));
+    (void)SHOW(recv(ends[1], block, 2, MSG_PEEK));
+    (void)SHOW(ioctl(ends[1], FIONREAD, &waiting));
+    (void)SHOW(waiting);
+    show_read(ends[1]);
+    if (fork() == 0) {
+        for (size_t i = 0; i < sizeof block; i++) {
+            block[i] = (uint8_t)(i % 251);
+        }
+        _exit(write(ends[0], block, sizeof block) != sizeof block);
+    }
+    (void)SHOW(recv(ends[1], block, sizeof block, MSG_WAITALL));
+    size_t wrong = 0;
+    for (size_t i = 0; i < sizeof block; i++) {
+        wrong += block[i] != i % 251;
+    }
+    (void)SHOW(wrong);
+    (void)SHOW(status_of(-1));
+}
+
+static int reported(int epoll)
+{
+    struct epoll_event event = {0};
+    sleep_ms(20);
+    return epoll_wait(epoll, &event, 1, 0) < 0 ? -1 : (int)event.events;
+}
+
+static void edges(void)
+{
+    const int epoll = epoll_create1(0);
+    int ends[2];
+    connect_pair(ends);
+    struct epoll_event wanted = {.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET};
+    (void)SHOW(epoll_ctl(epoll, EPOLL_CTL_MOD, ends[1], &wanted));
+    (void)SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, ends[1], &wanted));
+    (void)SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, ends[1], &wanted));
+    (void)SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, open("f", O_CREAT | O_RDWR, 0644), &wanted));
+    (void)SHOW(reported(epoll));
+    (void)SHOW(reported(epoll));
+    for (int i = 0; i < 2; i++) {
+        (void)SHOW(write(ends[0], "x", 1));
+        (void)SHOW(reported(epoll));
+        (void)SHOW(reported(epoll));
+    }
+    const uint32_t others[] = {EPOLLIN, EPOLLIN | EPOLLONESHOT};
+    for (int i = 0; i < 2; i++) {
+        (void)epoll_ctl(epoll, EPOLL_CTL_MOD, ends[1], &(struct epoll_event){.events = others[i]});
+        (void)SHOW(reported(epoll));
+        (void)SHOW(events_of(epoll));
+        (void)SHOW(reported(epoll));
+    }
+    (void)epoll_ctl(epoll, EPOLL_CTL_MOD, ends[1], &wanted);
+    (void)SHOW(reported(epoll));
+    (void)SHOW(close(ends[0]));
+    (void)SHOW(reported(epoll));
+    (void)epoll_ctl(epoll, EPOLL_CTL_MOD, ends[1], &wanted);
+    (void)SHOW(close(ends[1]));
+    (void)SHOW(reported(epoll));
+}
+
+static void datagrams(void)
+{
+    const int server = bound(SOCK_DGRAM);
+    const int client = socket(AF_INET, SOCK_DGRAM, 0);
+    struct sockaddr_in from;
+    char text[8];
+    (void)SHOW(write(client, "x", 1));
+    (void)SHOW(sendto(client, "first", 5, 0, ADDRESS));
+    (void)SHOW(sendto(client, "second", 6, 0, ADDRESS));
+    (void)SHOW(recvfrom(server, text, 2, 0, (struct sockaddr *)&from, &(socklen_t){sizeof from}));
+    show_read(server);
+    (void)SHOW(sendto(server, "back", 4, 0, (struct sockaddr *)&from, sizeof from));
+    show_read(client);
+    (void)SHOW(close(server) + connect(client, ADDRESS));
+    (void)SHOW(write(client, "x", 1));
+    show_read(client);
+}
+
+static void local_sockets(void)
+{
+    const struct sockaddr_un name = {.sun_family = AF_UNIX, .sun_path = "socket"};
+    const struct sockaddr *named = (const struct sockaddr *)&name;
+    const int listener = socket(AF_UNIX, SOCK_STREAM, 0);
+    const int client = socket(AF_UNIX, SOCK_STREAM, 0);
+    (void)SHOW(connect(client, named, sizeof name));
+    (void)SHOW(bind(listener, named, sizeof name));
+    (void)SHOW(bind(socket(AF_UNIX, SOCK_STREAM, 0), named, sizeof name));
+    (void)SHOW(connect(client, named, sizeof name));
+    (void)SHOW(listen(listener, 1));
+    (void)SHOW(connect(client, named, sizeof name));
+    (void)SHOW(write(client, "hello", 5));
+    show_read(accept(listener, NULL, NULL));
+    int ends[2];
+    (void)SHOW(socketpair(AF_UNIX, SOCK_STREAM, 0, ends));
+    (void)SHOW(write(ends[1], "bye", 3) + close(ends[1]));
+    (void)SHOW(events_of(ends[0]));
+    show_read(ends[0]);
+    show_read(ends[0]);
+    (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
+}
+
+static const struct probe probes[] = {{"connecting", connecting},
+                                      {"closing", closing},
+                                      {"streaming", streaming},
+                                      {"edges", edges},
+                                      {"datagrams", datagrams},
+                                      {"local_sockets", local_sockets},
+                                      {NULL, NULL}};
+PROBES(probes, AS_ON_LINUX)
