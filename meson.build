@@ -5,7 +5,7 @@
 # made it, and only that version replays it. The version's row is the last of tests/golden/versions.txt:
 #     echo "VERSION $(sha256sum <tests/golden/hashes.txt | cut -c-64)" >>tests/golden/versions.txt
 # A test fails without it. The row of a released version never changes.
-project('fallacy', 'c', version: '0.9.0', meson_version: '>=1.0.0',
+project('fallacy', 'c', version: '0.10.0', meson_version: '>=1.0.0',
   default_options: ['c_std=gnu11', 'warning_level=3', 'buildtype=release',
                     'b_ndebug=false'])
 

@@ -115,8 +115,9 @@ struct machine {
         uint64_t now_ns;    /* Virtual. */
         uint64_t excess_ns; /* Cpu time that no progress of virtual time has made up for. */
     } pace;
-    bool refused[GUEST_CALLS];
-    uint8_t *buffer; /* TRANSFER_BYTES */
+    bool called[GUEST_CALLS];
+    struct bytes used; /* The names that call_uses() has seen, each with its NUL. */
+    uint8_t *buffer;   /* TRANSFER_BYTES */
 };
 
 static inline uint64_t now_ns(const struct machine *m)
@@ -155,6 +156,10 @@ void call_retry(struct thread *t);
 void call_finish(struct thread *t, long result);
 /* Release what a waiting call holds. */
 void call_release(struct thread *t);
+/* The call uses the option, family or file of this name. Unless its row (support.h) says that it is
+ * fully simulated, the run names it. A system call's own name needs no mention. */
+void call_uses(const struct thread *t, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 long call_succeeds(struct thread *t); /* A handler for calls without an effect here. */
 long call_wait(struct thread *t, enum wait wait);
 /* Wait for events of the file; -EAGAIN if it must not block. */

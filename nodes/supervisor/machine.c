@@ -144,6 +144,7 @@ void machine_stop(struct machine *machine)
     guest_watch_close();
     free(m->programs);
     free(m->threads);
+    free(m->used.data);
     free(m->buffer);
     free(m);
 }

@@ -28,7 +28,7 @@ else
   supervisor_sources = files('unavailable.c')
 endif
 if not get_option('core_only')
-  supervisor_lib = static_library('supervisor', supervisor_sources, dependencies: sim_dep,
+  supervisor_lib = static_library('supervisor', supervisor_sources, 'support.c', dependencies: sim_dep,
     gnu_symbol_visibility: 'hidden', include_directories: root_inc)
   nodes_libraries += [declare_dependency(link_with: supervisor_lib)]
 endif

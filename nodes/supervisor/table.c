@@ -2,7 +2,10 @@
 #include "nodes/supervisor/kernel.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <sys/socket.h>
+
+#include "nodes/supervisor/support.h"
 
 typedef long (*handler_fn)(struct thread *t);
 
@@ -83,12 +86,29 @@ void call_finish(struct thread *t, long result)
     }
 }
 
-static long refuse(struct thread *t)
+void call_uses(const struct thread *t, const char *format, ...)
 {
-    if (!t->machine->refused[t->call]) {
-        t->machine->refused[t->call] = true;
-        notice_add(t->machine, MACHINE_REFUSED, t->process->program, (int)t->call,
-                   call_name(t->call));
+    struct bytes *used = &t->machine->used;
+    char name[128];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(name, sizeof name, format, arguments);
+    va_end(arguments);
+    for (size_t at = 0; at < used->end; at += strlen((char *)used->data + at) + 1) {
+        if (strcmp((char *)used->data + at, name) == 0) {
+            return;
+        }
+    }
+    bytes_append(used, name, strlen(name) + 1);
+    if (support_of(name)->level != SUPPORT_FULL) {
+        notice_add(t->machine, MACHINE_REFUSED, t->process->program, 0, name);
+    }
+}
+
+static long refuse(const struct thread *t)
+{
+    if (handler_of(t->call)) {
+        call_uses(t, "a form of %s", call_name(t->call));
     }
     return -ENOSYS;
 }
@@ -114,6 +134,10 @@ void call_begin(struct thread *t)
     const uint64_t arguments[6] = {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9};
     memcpy(t->arguments, arguments, sizeof arguments);
     t->call = (long)sim_min(r->orig_rax, GUEST_CALLS - 1);
+    if (!t->machine->called[t->call]) {
+        t->machine->called[t->call] = true;
+        call_uses(t, "%s", call_name(t->call));
+    }
     t->again = false;
     t->done_bytes = 0;
     t->restarts = false;

@@ -5,11 +5,13 @@
 #include <unistd.h>
 
 #include "nodes/supervisor/machine.h"
+#include "sim/base/text.h"
 
 const char *rig_commands[RIG_NODES];
 uint64_t rig_memory_bytes = UINT64_C(1) << 30;
 const char *rig_open_folders;
 char *rig_output[RIG_NODES];
+char rig_departures[4096];
 
 static void add_line(uint32_t node, const char *kind, const char *text)
 {
@@ -28,7 +30,6 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
     static const char *const kinds[] = {[MACHINE_OUTPUT] = "",
                                         [MACHINE_LOG] = "",
                                         [MACHINE_ENDED] = "ended: ",
-                                        [MACHINE_REFUSED] = "refused: ",
                                         [MACHINE_FAILED] = "failed: "};
     struct machine **machine = state;
     if (event->kind == SIM_EVENT_BOOT) {
@@ -46,6 +47,9 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
     for (struct machine_notice notice; machine_next(*machine, &notice);) {
         if (notice.kind == MACHINE_FAILED) {
             rig_output[sim_self(env)][strnlen(rig_output[sim_self(env)], 1 << 19)] = '\0';
+        }
+        if (notice.kind == MACHINE_REFUSED) {
+            sim_append(rig_departures, sizeof rig_departures, "%s\n", notice.text);
         }
         if (kinds[notice.kind]) {
             add_line(sim_self(env), kinds[notice.kind], notice.text);
@@ -82,6 +86,7 @@ void rig_run(struct stage *s, uint64_t seed)
         free(rig_output[i]);
         rig_output[i] = calloc(1, 1);
     }
+    rig_departures[0] = '\0';
     stage_run(s, seed);
     sim_world_close(s->world);
 }

@@ -10,9 +10,10 @@
 extern const char *rig_commands[RIG_NODES];
 extern uint64_t rig_memory_bytes;    /* 1 GiB unless changed. */
 extern const char *rig_open_folders; /* As in struct machine_options. */
-/* Of the last run, a line each: standard output and error, "ended: ...", "refused: ..." and
+/* Of the last run, a line each: standard output and error, "ended: ..." and
  * "failed: ...". */
 extern char *rig_output[RIG_NODES];
+extern char rig_departures[4096]; /* The names of what was not fully simulated, a line each. */
 
 /* Nodes n0, n1, ... for a minute. Add links and faults with the stage's functions. */
 void rig_plan(struct stage *s, uint32_t nodes);

@@ -140,7 +140,9 @@ Test(supervisor, a_run_is_the_same_without_seccomp_notifications)
 Test(supervisor, an_unknown_call_is_refused_and_named_once)
 {
     const char *output = rig_once(PROBE " unknown_call", 1);
-    EXPECT_IN(output, "refused: chroot\nsyscall(SYS_chroot, \"/data\") = -1 ENOSYS\nsyscall");
+    EXPECT_IN(output, "syscall(SYS_chroot, \"/data\") = -1 ENOSYS\nsyscall");
+    const char *named = strstr(rig_departures, "chroot\n");
+    cr_expect(named && !strstr(named + 1, "chroot"), "%s", rig_departures);
 }
 
 Test(supervisor, an_endless_loop_is_diagnosed)

@@ -23,6 +23,20 @@
 
 #define DISK_WRITE_BACK_NS (30 * SIM_S) /* Linux's vm.dirty_expire_centisecs. */
 
+#define USER_GROUPS_MAX 32
+
+/* Whom a process acts as. The id 0 is root, who passes every check. */
+struct credentials {
+    uid_t id; /* The effective ones. */
+    gid_t group;
+    uid_t real_id;
+    gid_t real_group;
+    uid_t saved_id;
+    gid_t saved_group;
+    uint32_t group_count;
+    gid_t groups[USER_GROUPS_MAX];
+};
+
 struct entry {
     char *name;
     struct inode *inode; /* NULL: it hides a real file that was removed. */

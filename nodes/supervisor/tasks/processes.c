@@ -13,6 +13,15 @@ struct process *process_new(struct machine *m, uint32_t program)
     struct process *process = disk_alloc(sizeof *process);
     process->program = program;
     process->memory = ++m->numbers;
+    process->user = (struct credentials){GUEST_USER, GUEST_USER, GUEST_USER,
+                                         GUEST_USER, GUEST_USER, .saved_group = GUEST_USER};
+    for (int resource = 0; resource < RLIM_NLIMITS; resource++) {
+        const rlim_t limit = resource == RLIMIT_STACK    ? 8 << 20
+                             : resource == RLIMIT_NOFILE ? DESCRIPTORS_MAX
+                             : resource == RLIMIT_CORE   ? 0
+                                                         : RLIM_INFINITY;
+        process->limits[resource] = (struct rlimit){limit, limit};
+    }
     struct process **last = &m->processes;
     while (*last) {
         last = &(*last)->next;

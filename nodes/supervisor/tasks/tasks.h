@@ -50,6 +50,8 @@ struct process {
     struct inode *folder;
     struct inode *executable;
     mode_t umask;
+    struct credentials user;
+    struct rlimit limits[RLIM_NLIMITS];
     struct action actions[SIGNALS];
     struct signals pending;
     struct mapping *mappings;
