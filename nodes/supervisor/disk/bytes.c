@@ -330,3 +330,10 @@ void bytes_release(struct disk *disk, struct inode *inode)
         (void)close(inode->file);
     }
 }
+
+long disk_read(struct disk *disk, struct inode *inode, uint64_t offset, void *data,
+               size_t size_bytes)
+{
+    const ssize_t got = pread(disk_file(disk, inode, false), data, size_bytes, (off_t)offset);
+    return got < 0 ? -EIO : got;
+}

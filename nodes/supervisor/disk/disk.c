@@ -145,6 +145,20 @@ static void corrupt(struct disk *disk)
     }
 }
 
+const struct disk_mount disk_mounts[DISK_MOUNTS] = {
+    {"/", "/dev/sda1", "ext4", 0x801}, {"/data", "/dev/sdb1", "ext4", 0x811},
+    {"/proc", "proc", "proc", 20},     {"/sys", "sysfs", "sysfs", 21},
+    {"/dev", "udev", "devtmpfs", 22},  {"/dev/shm", "tmpfs", "tmpfs", 23},
+    {"/run", "tmpfs", "tmpfs", 24}};
+
+static struct disk *mount_all(struct disk *disk)
+{
+    for (int i = MOUNT_PROC; i < DISK_MOUNTS; i++) {
+        disk_place(disk, disk_mounts[i].path, disk_new_inode(disk, S_IFDIR | 0755));
+    }
+    return disk;
+}
+
 struct disk *disk_of(struct sim_env *env)
 {
     struct sim_outside_disk *outside = sim_outside_disk(env);
@@ -154,7 +168,7 @@ struct disk *disk_of(struct sim_env *env)
         if (disk_chance(disk, sim_outside_disk_knobs(env)->corrupt_ppm)) {
             corrupt(disk);
         }
-        return disk;
+        return mount_all(disk);
     }
     disk = disk_alloc(sizeof *disk);
     disk->env = env;
@@ -164,5 +178,5 @@ struct disk *disk_of(struct sim_env *env)
     disk->root->parent = disk->root;
     disk->root->names = 1;
     *outside = (struct sim_outside_disk){.content = disk, .event = on_event};
-    return disk;
+    return mount_all(disk);
 }

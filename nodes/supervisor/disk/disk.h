@@ -37,6 +37,35 @@ struct credentials {
     gid_t groups[USER_GROUPS_MAX];
 };
 
+struct inode;
+struct thread;
+
+/* Makes the content of an inode on demand, as in /proc and /dev. Either function may be NULL. */
+struct generator {
+    /* A folder updates its entry `name`, or all entries (NULL). A link updates `target` and `jump`.
+     */
+    void (*refresh)(struct thread *t, struct inode *inode, const char *name);
+    long (*open)(struct thread *t, struct inode *inode, int flags); /* Returns a descriptor. */
+};
+
+enum {
+    MOUNT_ROOT,
+    MOUNT_DATA,
+    MOUNT_PROC,
+    MOUNT_SYS,
+    MOUNT_DEV,
+    MOUNT_SHM,
+    MOUNT_RUN,
+    DISK_MOUNTS
+};
+struct disk_mount {
+    const char *path;
+    const char *source;
+    const char *type;
+    dev_t device;
+};
+extern const struct disk_mount disk_mounts[DISK_MOUNTS];
+
 struct entry {
     char *name;
     struct inode *inode; /* NULL: it hides a real file that was removed. */
@@ -66,6 +95,12 @@ struct inode {
     uint32_t device;   /* Of a device: its minor number. */
     uint64_t mtime_ns; /* On the wall clock. */
     struct lock *locks;
+    uid_t user;
+    gid_t group;
+    const struct generator *generator;
+    uint64_t key;       /* For the generator. */
+    struct inode *jump; /* Where a generated link leads, whatever its target says. */
+    void *pipe;         /* Of a named pipe that is open. */
     /* Of a folder. */
     struct entry *entries; /* Sorted by name. */
     size_t entry_count;
@@ -86,6 +121,7 @@ struct inode {
 
 struct disk {
     struct sim_env *env;
+    struct thread *caller; /* Of the current walk. */
     struct inode *root;
     struct inode *inodes;
     struct renaming *renamings; /* Changes of names that are not durable; the newest first. */
@@ -136,6 +172,11 @@ struct inode *disk_child(struct disk *disk, struct inode *folder, const char *na
 void disk_list(struct disk *disk, struct inode *folder); /* Complete its `entries`. */
 /* Point a name at an inode or at nothing, durably. */
 void disk_set_entry(struct disk *disk, struct inode *folder, const char *name, struct inode *inode);
+
+void disk_clear(struct disk *disk, struct inode *folder);
+bool disk_permits(const struct credentials *user, const struct inode *inode, int access);
+long disk_read(struct disk *disk, struct inode *inode, uint64_t offset, void *data,
+               size_t size_bytes);
 
 struct place {
     struct inode *folder;

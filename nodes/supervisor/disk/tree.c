@@ -196,6 +196,16 @@ static long splice_link(char path[PATH_MAX], const char *target, const char *res
     return target_bytes ? 0 : -ENOENT;
 }
 
+static void refresh(struct disk *disk, struct inode *inode, const char *name)
+{
+    if (disk->caller && inode->generator && inode->generator->refresh) {
+        struct thread *t = disk->caller;
+        disk->caller = NULL;
+        inode->generator->refresh(t, inode, name);
+        disk->caller = t;
+    }
+}
+
 long disk_walk(struct disk *disk, struct inode *from, const char *path, bool follow,
                struct place *place)
 {
@@ -215,8 +225,14 @@ long disk_walk(struct disk *disk, struct inode *from, const char *path, bool fol
         memcpy(place->name, length ? at : ".", length ? length : 1);
         place->name[length ? length : 1] = '\0';
         place->folder = from;
+        refresh(disk, from, place->name);
         place->inode = disk_child(disk, from, place->name);
         at += length;
+        if (place->inode && S_ISLNK(place->inode->mode)) {
+            refresh(disk, place->inode, NULL);
+            place->inode =
+                place->inode->jump && (follow || *at) ? place->inode->jump : place->inode;
+        }
         const bool last = at[strspn(at, "/")] == '\0';
         if (place->inode && S_ISLNK(place->inode->mode) && (follow || *at)) {
             error = ++links > LINKS_MAX ? -ELOOP : splice_link(text, place->inode->target, at);
@@ -268,4 +284,16 @@ void disk_place(struct disk *disk, const char *path, struct inode *inode)
         }
         folder = next.inode;
     }
+}
+
+void disk_clear(struct disk *disk, struct inode *folder)
+{
+    for (size_t i = folder->entry_count; i-- > 0;) {
+        disk_set_entry(disk, folder, folder->entries[i].name, NULL);
+    }
+}
+
+bool disk_permits(const struct credentials *user, const struct inode *inode, int access)
+{
+    return !(access & X_OK) || inode->mode & 0111;
 }

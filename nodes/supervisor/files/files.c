@@ -147,6 +147,13 @@ struct file *inode_open(struct machine *m, struct inode *inode, int flags)
     return file;
 }
 
+long inode_open_text(struct thread *t, struct inode *inode, int flags, const char *text,
+                     size_t size_bytes)
+{
+    struct inode *copy = disk_text_inode(t->machine->disk, text, size_bytes);
+    return descriptor_add(t, inode_open(t->machine, copy, flags), 0, flags & O_CLOEXEC);
+}
+
 static long on_lseek(struct thread *t)
 {
     struct file *file = first_file(t);
@@ -220,6 +227,9 @@ static long on_getdents(struct thread *t)
     struct inode *folder = file->inode;
     char *listed = ((struct inode_file *)file)->listed;
     bool fits = true;
+    if (file->offset == 0 && folder->generator && folder->generator->refresh) {
+        folder->generator->refresh(t, folder, NULL);
+    }
     disk_list(t->machine->disk, folder);
     while (fits && file->offset < 2) {
         const char *name = file->offset ? ".." : ".";

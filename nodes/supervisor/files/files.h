@@ -13,6 +13,9 @@ void ties_after(struct thread *t, long result);
 
 /* files.c */
 struct file *inode_open(struct machine *m, struct inode *inode, int flags);
+/* Open a generated file, whose content is `text`. Returns a descriptor. */
+long inode_open_text(struct thread *t, struct inode *inode, int flags, const char *text,
+                     size_t size_bytes);
 void inode_status(struct inode *inode, struct stat *status);
 void file_status(const struct file *file, struct stat *status);
 /* Sync an inode, or all (NULL); the call then returns `result`. */

@@ -13,9 +13,12 @@ long path_walk(struct thread *t, int folder, const char *path, bool follow, stru
     char shown[PATH_MAX];
     (void)snprintf(shown, sizeof shown, "%s", path);
     proc_refresh(t, shown);
-    return from   ? disk_walk(t->machine->disk, from, shown, follow, place)
-           : file ? -ENOTDIR
-                  : -EBADF;
+    t->machine->disk->caller = t;
+    const long error = from   ? disk_walk(t->machine->disk, from, shown, follow, place)
+                       : file ? -ENOTDIR
+                              : -EBADF;
+    t->machine->disk->caller = NULL;
+    return error;
 }
 
 long path_find(struct thread *t, int folder, uint64_t address, bool follow, struct place *place)
@@ -93,6 +96,9 @@ static long on_open(struct thread *t)
         error ? error : path_walk(t, at.folder, path, !exclusive && !(flags & O_NOFOLLOW), &place);
     if (error == 0 && (exclusive || !place.inode)) {
         error = flags & O_CREAT ? disk_create(disk, &place, S_IFREG | mode, NULL) : -ENOENT;
+    }
+    if (!error && !(flags & O_PATH) && place.inode->generator && place.inode->generator->open) {
+        return place.inode->generator->open(t, place.inode, flags);
     }
     error = error ? error : prepare_open(disk, place.inode, flags);
     return error ? error
