@@ -99,6 +99,8 @@ struct machine {
     bool halted; /* It sends nothing more. */
     struct alarm *alarms;
     struct epoll *epolls;
+    struct pipe *named_pipes;
+    struct bytes owner_signals;
     struct socket *sockets;
     struct segment *segments;
     uint32_t next_port;

@@ -145,6 +145,7 @@ void machine_stop(struct machine *machine)
     free(m->programs);
     free(m->threads);
     free(m->used.data);
+    free(m->owner_signals.data);
     free(m->buffer);
     free(m);
 }

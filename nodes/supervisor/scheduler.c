@@ -97,6 +97,7 @@ static uint64_t wake_threads(struct machine *m)
     uint64_t next_ns;
     do {
         next_ns = alarms_ring(m);
+        owners_signal(m);
         const bool changed = m->changed;
         m->changed = false;
         for (uint32_t i = 0; i < m->thread_count && !m->stops; i++) {

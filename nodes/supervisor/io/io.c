@@ -23,6 +23,11 @@ long transfer_take(struct thread *t, const struct transfer *transfer, size_t siz
 {
     struct iovec rest[PARTS_MAX];
     const struct iovec here = {t->machine->buffer, sim_min(size_bytes, TRANSFER_BYTES)};
+    if (transfer->is_own) {
+        size_bytes = sim_min(here.iov_len, transfer->size_bytes - t->done_bytes);
+        memcpy(here.iov_base, (uint8_t *)transfer->parts->iov_base + t->done_bytes, size_bytes);
+        return (long)size_bytes;
+    }
     const ssize_t count =
         process_vm_readv(t->guest.id, &here, 1, rest, rest_of(t, transfer, rest), 0);
     return count < 0 ? -EFAULT : count;
@@ -33,6 +38,11 @@ long transfer_give(struct thread *t, const struct transfer *transfer, const void
 {
     struct iovec rest[PARTS_MAX];
     const struct iovec here = {(void *)data, size_bytes};
+    if (transfer->is_own) {
+        size_bytes = sim_min(size_bytes, transfer->size_bytes - t->done_bytes);
+        memcpy((uint8_t *)transfer->parts->iov_base + t->done_bytes, data, size_bytes);
+        return (long)size_bytes;
+    }
     const ssize_t count =
         process_vm_writev(t->guest.id, &here, 1, rest, rest_of(t, transfer, rest), 0);
     return count < 0 ? -EFAULT : count;

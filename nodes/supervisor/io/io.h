@@ -4,8 +4,9 @@
 
 #include "nodes/supervisor/base.h"
 
-extern const struct call descriptor_calls[], epoll_calls[], io_calls[], pipe_calls[], poll_calls[];
-#define IO_FAMILIES descriptor_calls, epoll_calls, io_calls, pipe_calls, poll_calls
+extern const struct call descriptor_calls[], epoll_calls[], io_calls[], pipe_calls[], poll_calls[],
+    control_calls[];
+#define IO_FAMILIES descriptor_calls, epoll_calls, io_calls, pipe_calls, poll_calls, control_calls
 
 /* The guest's side of a read or a write. */
 struct transfer {
@@ -17,6 +18,8 @@ struct transfer {
     uint64_t address;       /* Of a struct sockaddr in the guest; 0: none. */
     uint32_t address_bytes; /* A read replaces it by the size of the sender's address. */
     int result_flags;
+    int file_flags; /* O_DSYNC and O_APPEND for this transfer alone, beside the file's own. */
+    bool is_own;    /* Its one part is in the supervisor's memory, outside the machine's buffer. */
 };
 
 struct file;
@@ -27,6 +30,9 @@ struct file_type {
     uint32_t (*events)(const struct file *file); /* POLL*. NULL: always ready, like a disk file. */
     size_t (*readable_bytes)(const struct file *file);
     void (*close)(struct machine *m, struct file *file);
+    /* The type's own requests and commands. Both return CALL_UNKNOWN for any other. */
+    long (*ioctl)(struct thread *t, struct file *file, uint32_t request, uint64_t argument);
+    long (*fcntl)(struct thread *t, struct file *file, int command, uint64_t argument);
 };
 
 /* An open file description: the first member of each type's own struct. */
@@ -39,6 +45,9 @@ struct file {
     uint64_t output_edges; /* or room. */
     struct inode *inode;   /* NULL: not in the file system. */
     uint64_t offset;
+    struct f_owner_ex owner; /* With O_ASYNC it gets `signal`, or SIGIO if that is 0. */
+    int signal;
+    int async_descriptor;
 };
 
 struct descriptor {
@@ -55,6 +64,8 @@ uint32_t file_events(const struct file *file);
 void file_announce(struct machine *m, struct file *file, bool input, bool output);
 
 struct file *descriptor_file(const struct process *process, int descriptor); /* NULL: closed. */
+int descriptor_limit(const struct process *process);
+int descriptor_lowest(const struct process *process, int lowest); /* That is free; or -EMFILE. */
 /* The file of the call's first argument. */
 struct file *first_file(const struct thread *t);
 /* Give it the lowest free descriptor from `lowest`, or release it. */
@@ -75,6 +86,16 @@ long transfer_give(struct thread *t, const struct transfer *transfer, const void
 /* pipes.c */
 void pipe_new(struct machine *m, struct file *ends[2], int flags);
 void pipe_append(struct machine *m, struct file *writer, const void *data, size_t size_bytes);
+
+/* Open a named pipe, and return the call's result. If that is CALL_WAITS, the handler's next turn
+ * finds `t->file` set, and must call this again; the inode may then be NULL. */
+long pipe_open(struct thread *t, struct inode *inode, int flags);
+bool file_is_pipe(const struct file *file);
+long pipe_room(const struct file *writer); /* -EPIPE without a reader. */
+
+/* control.c. A signal can end a process and close its files, so it is first queued. */
+void owner_queue_signal(struct machine *m, const struct file *file, int number, int code);
+void owners_signal(struct machine *m);
 
 /* epoll.c */
 void epolls_forget(struct machine *m, const struct file *file);

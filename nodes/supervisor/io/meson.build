@@ -1,4 +1,5 @@
 supervisor_sources += files(
+  'control.c',
   'descriptors.c',
   'epoll.c',
   'io.c',

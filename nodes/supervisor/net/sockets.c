@@ -3,6 +3,8 @@
 #include "sim/process.h"
 
 #include <arpa/inet.h>
+#include <net/if.h>
+#include <sys/ioctl.h>
 
 #define EPHEMERAL_FIRST 32768 /* Linux's ip_local_port_range. */
 #define EPHEMERAL_COUNT 28232
@@ -292,7 +294,56 @@ static void close_socket(struct machine *m, struct file *file)
     free(socket->unread.data);
 }
 
-static const struct file_type socket_type = {.mode = S_IFSOCK,
+/* The machine has the interfaces "lo" and "eth0". Java lists them with these requests. */
+static struct ifreq interface(const struct thread *t, bool loopback, uint32_t request)
+{
+    struct ifreq answer;
+    memset(&answer, 0, sizeof answer);
+    (void)snprintf(answer.ifr_name, sizeof answer.ifr_name, loopback ? "lo" : "eth0");
+    const uint32_t own = loopback ? INADDR_LOOPBACK : network_address(sim_self(t->machine->env));
+    const uint32_t address = request == SIOCGIFNETMASK   ? 0xff000000
+                             : request == SIOCGIFBRDADDR ? own | 0x00ffffff
+                                                         : own;
+    if (request == SIOCGIFINDEX) {
+        answer.ifr_ifindex = loopback ? 1 : 2;
+    } else if (request == SIOCGIFFLAGS) {
+        answer.ifr_flags = IFF_UP | IFF_RUNNING | (loopback ? IFF_LOOPBACK : IFF_BROADCAST);
+    } else if (request == SIOCGIFMTU) {
+        answer.ifr_mtu = loopback ? 65536 : 1500;
+    } else if (request != SIOCGIFHWADDR) {
+        const struct sockaddr_in in = {.sin_family = AF_INET, .sin_addr = {htonl(address)}};
+        memcpy(&answer.ifr_addr, &in, sizeof in);
+    }
+    return answer;
+}
+
+static long describe_interfaces(struct thread *t, uint32_t request, uint64_t address)
+{
+    struct ifreq both[2] = {interface(t, true, request), interface(t, false, request)};
+    if (request != SIOCGIFCONF) {
+        char name[IFNAMSIZ] = "";
+        (void)get(t, address, name, sizeof name - 1);
+        const int i = strcmp(name, both[0].ifr_name) != 0;
+        return strcmp(name, both[i].ifr_name) ? -ENODEV : put(t, address, &both[i], sizeof *both);
+    }
+    struct ifconf list;
+    if (!get(t, address, &list, sizeof list)) {
+        return -EFAULT;
+    }
+    list.ifc_len = (int)sim_min(list.ifc_buf ? (uint32_t)list.ifc_len : sizeof both, sizeof both);
+    (void)put(t, (uint64_t)list.ifc_buf, both, (size_t)list.ifc_len);
+    return put(t, address, &list, sizeof list);
+}
+
+static long control(struct thread *t, struct file *file, uint32_t request, uint64_t argument)
+{
+    return request >= SIOCGIFCONF && request <= SIOCGIFINDEX
+               ? describe_interfaces(t, request, argument)
+               : CALL_UNKNOWN;
+}
+
+static const struct file_type socket_type = {.ioctl = control,
+                                             .mode = S_IFSOCK,
                                              .read = read_socket,
                                              .write = write_socket,
                                              .events = socket_events,
