@@ -57,6 +57,9 @@ static const struct sim_setting settings[] = {
     NODE_TEXT("open_folders",
               "absolute folders, separated by ':', in which the program changes real files, such "
               "as coverage data"),
+    NODE_TEXT(
+        "user",
+        "the user that the program starts as: root, another name, or uid[:gid]; 1000 unless given"),
     [PROCESS_MESSAGE_LIMIT] = {"message_limit", SIM_SETTING_COUNT, .maximum = 1000000000,
                                .summary = "the run ends if a node keeps receiving more messages a "
                                           "second than this from nodes and services; 0: no limit"},
@@ -118,6 +121,7 @@ static void start(struct process_node *node, struct sim_env *env)
     const struct machine_options options = {.cpus = (uint32_t)sim_setting(env, PROCESS_CPUS),
                                             .memory_bytes =
                                                 (uint64_t)sim_setting(env, PROCESS_MEMORY),
+                                            .user = sim_setting_text(env, PROCESS_USER),
                                             .open_folders = *folders ? folders : NULL};
     node->host = host_start(env, sim_setting_text(env, PROCESS_COMMAND), &options, WAKE);
     if (!node->host) {

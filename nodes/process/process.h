@@ -16,6 +16,7 @@ enum process_setting {
     PROCESS_CPUS,
     PROCESS_MEMORY,
     PROCESS_OPEN_FOLDERS,
+    PROCESS_USER,
     PROCESS_MESSAGE_LIMIT,
 };
 

@@ -27,6 +27,7 @@ enum server_setting {
     SERVER_MEMORY,
     SERVER_OPEN_FOLDERS,
     SERVER_KILL_TIME,
+    SERVER_USER,
     SERVER_SETTING_COUNT
 };
 

@@ -45,6 +45,9 @@ static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
     [SERVER_OPEN_FOLDERS] = {"open_folders", TEXT,
                              .summary = "real folders that the server may write to, separated by "
                                         "colons"},
+    [SERVER_USER] = {"user", TEXT,
+                     .summary = "the user that the server starts as: root, another name, or "
+                                "uid[:gid]; 1000 unless given"},
     [SERVER_KILL_TIME] = {"kill_time", SIM_SETTING_DURATION_RANGE, .maximum = 3600 * SIM_S,
                           .summary = "the time from a kill until Linux has freed the memory and "
                                      "closes the connections"},
@@ -167,6 +170,7 @@ static void boot(struct server *server, struct sim_env *env)
     const struct machine_options options = {
         .cpus = (uint32_t)sim_setting(env, SERVER_CPUS),
         .memory_bytes = (uint64_t)sim_setting(env, SERVER_MEMORY),
+        .user = given_or(env, SERVER_USER, NULL),
         .open_folders = given_or(env, SERVER_OPEN_FOLDERS, NULL),
         .linux_timers = description->linux_timers,
     };

@@ -36,6 +36,7 @@ struct thread {
     uint64_t cpu_ns;
     uint32_t spins; /* Calls in a row that only yielded or read the clock. */
     struct signals pending;
+    struct thread_traits traits;
     /* The current call. */
     long call;
     uint64_t arguments[6];
@@ -97,6 +98,7 @@ struct machine {
     bool idle;
     bool failed;
     bool halted; /* It sends nothing more. */
+    struct tasks tasks;
     struct alarm *alarms;
     struct epoll *epolls;
     struct pipe *named_pipes;

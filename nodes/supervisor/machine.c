@@ -98,6 +98,7 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
         m->shared = (struct guest_shared){.file = -1, .page = &no_page};
     }
     scheduler_set_clocks(m);
+    tasks_boot(m, options->user);
     if (is_new) {
         disk_place(m->disk, "/data", disk_new_inode(m->disk, S_IFDIR | 0700));
     }
@@ -123,6 +124,7 @@ void machine_stop(struct machine *machine)
     }
     debugger_look(m);
     processes_sweep(m);
+    tasks_halt(m);
     segments_release(m, true);
     struct machine **link = &machines;
     while (*link != m) {

@@ -31,6 +31,7 @@ struct machine_options {
     uint64_t memory_bytes; /* The limit for all programs together, and again for their files. */
     /* Real folders in which changes reach the real file system, separated by ':'; may be NULL. */
     const char *open_folders;
+    const char *user;  /* Of all programs: "USER[:GROUP]", by name or number. NULL or "": 1000. */
     bool linux_timers; /* Old TCP connections back off, and epoll_wait() has Linux's slack. */
 };
 

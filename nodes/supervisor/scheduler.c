@@ -67,7 +67,7 @@ static void step(struct thread *t)
     int signal = signal_deliver(t);
     bool stopped = true;
     m->shared.page->reads_left = CLOCK_READS;
-    while (t->wait == WAIT_NONE && !m->failed) {
+    while (t->wait == WAIT_NONE && !t->process->stopped && !m->failed) {
         siginfo_t fault;
         if (stopped) {
             guest_resume(&t->guest, signal);
@@ -102,7 +102,8 @@ static uint64_t wake_threads(struct machine *m)
         m->changed = false;
         for (uint32_t i = 0; i < m->thread_count && !m->stops; i++) {
             struct thread *t = m->threads[i];
-            if (t->wait == WAIT_NONE || t->wait == WAIT_ENDED || t == m->starved) {
+            if (t->wait == WAIT_NONE || t->wait == WAIT_ENDED || t == m->starved ||
+                t->process->stopped) {
                 continue;
             }
             if (time_is_up(t) ||
@@ -119,7 +120,7 @@ static uint64_t wake_threads(struct machine *m)
 
 static bool can_run(const struct machine *m, const struct thread *t)
 {
-    return t && t->wait == WAIT_NONE && t != m->starved;
+    return t && t->wait == WAIT_NONE && t != m->starved && !t->process->stopped;
 }
 
 static struct thread *choose(struct machine *m)

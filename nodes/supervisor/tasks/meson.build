@@ -1,4 +1,5 @@
 supervisor_sources += files(
+  'accounts.c',
   'exec.c',
   'futex.c',
   'proc.c',

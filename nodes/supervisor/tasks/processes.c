@@ -13,8 +13,7 @@ struct process *process_new(struct machine *m, uint32_t program)
     struct process *process = disk_alloc(sizeof *process);
     process->program = program;
     process->memory = ++m->numbers;
-    process->user = (struct credentials){GUEST_USER, GUEST_USER, GUEST_USER,
-                                         GUEST_USER, GUEST_USER, .saved_group = GUEST_USER};
+    process->user = m->tasks.user;
     for (int resource = 0; resource < RLIM_NLIMITS; resource++) {
         const rlim_t limit = resource == RLIMIT_STACK    ? 8 << 20
                              : resource == RLIMIT_NOFILE ? DESCRIPTORS_MAX
@@ -251,6 +250,7 @@ static struct process *copy_process(struct machine *m, struct process *parent, u
     child->group = parent->group;
     child->memory = flags & CLONE_VM ? parent->memory : child->memory;
     child->folder = parent->folder;
+    child->root = parent->root;
     child->umask = parent->umask;
     child->executable = parent->executable;
     disk_hold(child->executable);
@@ -261,6 +261,27 @@ static struct process *copy_process(struct machine *m, struct process *parent, u
         descriptor_set(m, child, (int)i, descriptor->file, descriptor->closes_on_exec);
     }
     return child;
+}
+
+void process_begin_program(struct thread *t, struct inode *binary, const char *name)
+{
+    struct process *process = t->process;
+    for (uint32_t i = 0; i < process->descriptor_count; i++) {
+        if (process->descriptors[i].closes_on_exec) {
+            descriptor_set(t->machine, process, (int)i, NULL, false);
+        }
+    }
+    for (struct action *action = process->actions; action < process->actions + SIGNALS; action++) {
+        *action = (struct action){.handler = action->handler == (uintptr_t)SIG_IGN};
+    }
+    disk_hold(binary);
+    disk_drop(t->machine->disk, process->executable);
+    process->executable = binary;
+    (void)snprintf(t->name, sizeof t->name, "%s", basename(name));
+    t->clear_id_at = 0;
+    alarms_forget(t->machine, process);
+    mappings_release(process);
+    process_leave_vfork(t->machine, process);
 }
 
 static long on_clone(struct thread *t)

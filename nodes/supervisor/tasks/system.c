@@ -7,6 +7,18 @@
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
+void tasks_boot(struct machine *m, const char *user)
+{
+    if (!accounts_find(user && *user ? user : "node", &m->tasks.user)) {
+        notice_failure(
+            m, 0, "cannot start as the unknown user \"%s\"; give root, nobody or uid[:gid]", user);
+    }
+}
+
+void tasks_halt(struct machine *m)
+{
+}
+
 void random_fill(struct machine *m, uint8_t *data, size_t size_bytes)
 {
     for (size_t i = 0; i < size_bytes; i += 4) {
@@ -123,12 +135,6 @@ static long on_prctl(struct thread *t)
     }
 }
 
-/* Programs probe for these and do without them, as they must on older kernels. */
-static long on_optional(struct thread *t)
-{
-    return -ENOSYS;
-}
-
 const struct call system_calls[] = {
     {on_getrandom, CALLS(SYS_getrandom)},
     {on_uname, CALLS(SYS_uname)},
@@ -146,8 +152,5 @@ const struct call system_calls[] = {
     {on_set_user, CALLS(SYS_setuid, SYS_setgid, SYS_setresuid, SYS_setresgid)},
     {on_capget, CALLS(SYS_capget)},
     {on_prctl, CALLS(SYS_prctl)},
-    {on_optional,
-     CALLS(SYS_rseq, SYS_clone3, SYS_statx, SYS_openat2, SYS_copy_file_range, SYS_splice,
-           SYS_pidfd_open, SYS_io_uring_setup, SYS_membarrier, SYS_get_mempolicy, SYS_pkey_alloc)},
     {0},
 };

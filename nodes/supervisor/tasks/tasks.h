@@ -34,6 +34,15 @@ struct signals {
     siginfo_t *details; /* By number - 1; NULL until the first. */
 };
 
+struct thread_traits {
+    uint64_t rseq_at;
+};
+
+/* This folder's part of a machine. */
+struct tasks {
+    struct credentials user; /* Whom programs start as. */
+};
+
 struct process {
     struct process *next;
     int id;
@@ -45,9 +54,11 @@ struct process {
     struct thread *vfork_parent;
     uint32_t thread_count;
     int status;
+    bool stopped; /* By a signal. */
     struct descriptor *descriptors;
     uint32_t descriptor_count;
     struct inode *folder;
+    struct inode *root; /* After chroot(); NULL: the disk's. */
     struct inode *executable;
     mode_t umask;
     struct credentials user;
@@ -76,6 +87,8 @@ struct process *process_find(const struct machine *m, int id);
 struct thread *thread_find(const struct machine *m, int id);
 void process_end(struct machine *m, struct process *process, int status);
 void process_leave_vfork(struct machine *m, struct process *process);
+/* The part of execve that follows the loading. `name` is the path that the caller gave. */
+void process_begin_program(struct thread *t, struct inode *binary, const char *name);
 void processes_sweep(struct machine *m); /* Release ended threads; never during a call. */
 
 /* futex.c */
@@ -94,7 +107,15 @@ int signal_fault(struct thread *t, int number);
 /* Replace the mask for this call, as ppoll() does; 0: do not. */
 long signal_replace_mask(struct thread *t, uint64_t address);
 
+/* accounts.c */
+#define TERMINAL_GROUP 5
+#define say(out, ...) ((void)fprintf(out, __VA_ARGS__))         /* To a stream in memory. */
+void accounts_print(FILE *out, bool groups);                    /* /etc/passwd or /etc/group */
+bool accounts_find(const char *text, struct credentials *user); /* "USER[:GROUP]" */
+
 /* system.c */
+void tasks_boot(struct machine *m, const char *user);
+void tasks_halt(struct machine *m); /* After all processes have ended. */
 void random_fill(struct machine *m, uint8_t *data, size_t size_bytes);
 
 /* proc.c */
