@@ -38,7 +38,7 @@ const struct command *command_part(const struct command *command, const char *wo
 
 static bool wants_json(int argc, char **argv)
 {
-    for (int i = 2; i < argc; i++) {
+    for (int i = 2; i < argc && strcmp(argv[i], "--") != 0; i++) {
         if (strcmp(argv[i], "--json") == 0) {
             return true;
         }

@@ -355,6 +355,18 @@ const struct command commands[] = {
             "unknown, 254 for bad arguments, and 255 if a file cannot be written."),
      LINES("maelstrom test -w broadcast --bin nodes/process/example/gossip.py --node-count 3 "
             "--time-limit 10 --nemesis partition"), command_maelstrom},
+    {own, "exec", "[OPTION]... -- COMMAND...",
+     "Runs one command on a simulated node, and lists what it used that is not fully simulated.",
+     OPTIONS({"seed", "N", "the seed (default: 1)"},
+        {"for", "DURATION", "stop after this much virtual time, such as 30s for a server (default: a year)"},
+        {"cpus", "N", "the number of cpus that the command sees (default: 2)"},
+        {"memory", "SIZE", "the limit for its memory, and again for its files (default: 2GiB)"},
+        {"user", "USER", "whom it runs as, such as root (default: 1000)"}),
+     LINES("The command gets your folder, environment, input and output. It sees your files, but its "
+            "changes are thrown away. Virtual time stands still while it waits for your input.",
+        "The exit code is the command's, or 128 plus the signal that killed it. It is 124 if the time "
+            "is up, and 125 if the command exceeded another limit."),
+     LINES("exec -- sh -c 'sleep 3600; date'"), command_exec},
     {own, "servers", "get PRODUCT [VERSION]|list [OPTION]...",
      "Fetches real servers for nodes of the kind server, or lists those that are fetched.",
      OPTIONS({NULL, "get", "fetch a release of etcd, zookeeper, redis or kafka, or of the product "
@@ -375,6 +387,7 @@ const struct command commands[] = {
         {NULL, "checks", "the properties that a run can check"},
         {NULL, "measures", "the numbers that a run measures"},
         {NULL, "models", "the consistency models"},
+        {NULL, "linux", "how closely each system call, socket option and file of /proc is simulated"},
         {NULL, "bugs", "the planted bugs, the check that catches each, and whether a scenario "
             "shows it"},
         {NULL, "schema", "the JSON Schema of scenarios, for editors"}, CODE, JSON),

@@ -13,6 +13,7 @@
 #include "cli/common/shell_word.h"
 #include "nodes/registry.h"
 #include "nodes/server/extension.h"
+#include "nodes/supervisor/support.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
@@ -466,6 +467,23 @@ static void list_models(struct listing *listing)
     }
 }
 
+static void list_linux(struct listing *listing)
+{
+    const struct support *only = listing->only ? support_of(listing->only) : NULL;
+    for (uint32_t kind = SUPPORT_CALL; kind <= SUPPORT_OTHER; kind++) {
+        listing->head = support_kind_names[kind];
+        for (const struct support *row = support_rows; row < support_rows + support_row_count;
+             row++) {
+            char summary[SIM_DETAIL_MAX] = "";
+            SIM_APPEND(summary, "%s%s%s", support_level_names[row->level], *row->note ? ": " : "",
+                       row->note);
+            if (row->kind == kind) {
+                put_row(listing, row == only ? listing->only : row->names, summary);
+            }
+        }
+    }
+}
+
 typedef void (*list_fn)(struct listing *listing);
 
 /* Not for `list nodes` and `list scenarios`, which use the second word differently. */
@@ -474,10 +492,10 @@ static list_fn find_list(const char *name)
     static const struct {
         const char *name;
         list_fn list;
-    } lists[] = {
-        {"faults", list_faults},     {"knobs", list_knobs},           {"checks", list_checks},
-        {"measures", list_measures}, {"operations", list_operations}, {"models", list_models},
-        {"bugs", list_bugs}};
+    } lists[] = {{"faults", list_faults},         {"knobs", list_knobs},
+                 {"checks", list_checks},         {"measures", list_measures},
+                 {"operations", list_operations}, {"models", list_models},
+                 {"linux", list_linux},           {"bugs", list_bugs}};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         if (strcmp(lists[i].name, name) == 0) {
             return lists[i].list;

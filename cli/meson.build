@@ -24,6 +24,7 @@ cli_sources = files(
   'course/steps.c',
   'course/validate.c',
   'course/variant.c',
+  'exec.c',
   'explain.c',
   'export.c',
   'help.c',

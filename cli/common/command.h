@@ -59,6 +59,7 @@ int command_run_file(const char *file, const char **sets, size_t set_count, cons
                      const struct run_observer *observer);
 
 int command_run(int argc, char **argv);
+int command_exec(int argc, char **argv);
 int command_replay(int argc, char **argv);
 int command_sweep(int argc, char **argv);
 int command_hunt(int argc, char **argv);

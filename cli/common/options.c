@@ -278,3 +278,12 @@ bool options_is_scenario(const char *file)
     const char *dot = strrchr(file, '.');
     return dot && strncasecmp(dot, ".json", 5) == 0;
 }
+
+int options_before_command(int argc, char **argv)
+{
+    int count = 0;
+    while (count < argc && strcmp(argv[count], "--") != 0) {
+        count++;
+    }
+    return count;
+}

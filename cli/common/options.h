@@ -43,6 +43,9 @@ struct option_row {
 bool options_read(const struct option_row *options, int argc, char **argv, const char **words,
                   int words_min, int words_max);
 
+/* The number of words before "--", after which a command follows; `argc` if there is none. */
+int options_before_command(int argc, char **argv);
+
 /* Is there a check of this name, the value of --check? False, with a message, if not. */
 bool options_check(const struct sim_plan *plan, const char *name);
 

@@ -20,6 +20,21 @@ void shell_put_word(const char *word, FILE *stream)
     fputs(quote, stream);
 }
 
+char *shell_command(const char *const *words)
+{
+    char *line = NULL;
+    size_t size;
+    FILE *stream = open_memstream(&line, &size);
+    if (stream) {
+        fputs("exec", stream);
+        for (; *words; words++) {
+            shell_put_word(*words, stream);
+        }
+        (void)fclose(stream);
+    }
+    return line;
+}
+
 static char *program; /* With a blank in front. */
 
 void shell_program_is(const char *called)

@@ -6,6 +6,8 @@
 
 /* Write a blank, and `word` as a shell reads it: in single quotes unless it needs none. */
 void shell_put_word(const char *word, FILE *stream);
+/* A line that makes a shell execute `words`, which end with NULL; free() it. NULL: no memory. */
+char *shell_command(const char *const *words);
 
 /* The program as it was called, "build/fallacy", as a shell reads it. It need not be on the
  * PATH. */

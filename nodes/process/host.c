@@ -1,6 +1,7 @@
 #include "nodes/process/host.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -52,23 +53,31 @@ static const char **environment_of_program(void)
     return variables;
 }
 
-static bool supervise(struct host *host, const char *command, const struct machine_options *options)
+struct machine *host_supervise(struct sim_env *env, const char *command,
+                               const struct machine_options *options)
 {
     char folder[PATH_MAX];
     const char **environment = environment_of_program();
-    if (environment) {
-        host->machine = machine_boot(host->env, options);
-        (void)machine_start(host->machine, command, getcwd(folder, sizeof folder) ? folder : "/",
-                            environment);
-    }
+    assert(environment);
+    struct machine *machine = machine_boot(env, options);
+    (void)machine_start(machine, command, getcwd(folder, sizeof folder) ? folder : "/",
+                        environment);
     free((void *)environment);
-    return host->machine != NULL;
+    return machine;
 }
 
 /* ---- With the preloaded library ------------------------------------------------------------- */
 
 static bool preload(struct host *host, const char *command, const char *reason)
 {
+    static bool warned;
+    if (!warned) {
+        (void)fprintf(stderr,
+                      "fallacy: warning: programs will run without the supervisor, so they write "
+                      "real files and open real sockets: %s\n",
+                      reason);
+        warned = true;
+    }
     const uint64_t seed = (uint64_t)sim_random_u32(host->env) << 32;
     host->child = process_start(command, seed | sim_random_u32(host->env));
     sim_note(host->env,
@@ -120,7 +129,8 @@ struct host *host_start(struct sim_env *env, const char *command,
     *host = (struct host){.env = env, .wake = wake};
     const char *reason =
         getenv("FALLACY_PRELOAD") ? "FALLACY_PRELOAD is set." : machine_unavailable();
-    if (reason ? !preload(host, command, reason) : !supervise(host, command, options)) {
+    host->machine = reason ? NULL : host_supervise(env, command, options);
+    if (reason && !preload(host, command, reason)) {
         free(host);
         return NULL;
     }

@@ -12,6 +12,9 @@ struct host; /* On the heap, since no snapshot can hold a process. */
  * a timer that the host may use. NULL if there is no memory or no process. */
 struct host *host_start(struct sim_env *env, const char *command,
                         const struct machine_options *options, uint32_t wake);
+/* The same under the supervisor alone. */
+struct machine *host_supervise(struct sim_env *env, const char *command,
+                               const struct machine_options *options);
 /* Kill the program and all that it has started. Accepts NULL. */
 void host_stop(struct host *host);
 

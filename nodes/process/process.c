@@ -300,8 +300,11 @@ static void take_notice(struct process_node *node, struct sim_env *env,
     case MACHINE_LOG:
         hear(node, env, notice->text);
         break;
-    case MACHINE_REFUSED:
-        sim_note(env, "A system call failed, because it is not simulated: %s", notice->text);
+    case MACHINE_REPORT:
+        process_fail(node, "has a report of %s", notice->text);
+        break;
+    case MACHINE_LIMIT:
+        sim_give_up(env, notice->text);
         break;
     case MACHINE_ENDED:
     case MACHINE_FAILED:

@@ -72,6 +72,9 @@ void server_give_up(struct server *server, struct sim_env *env, const char *form
     (void)vsnprintf(why, sizeof why, format, arguments);
     va_end(arguments);
     sim_give_up(env, why);
+    if (server->machine) {
+        machine_note_last_lines(server->machine, server->program);
+    }
     server->over = true;
 }
 
@@ -284,6 +287,9 @@ static void server_ended(struct server *server, struct sim_env *env, const char 
         return;
     }
     sim_narrate(env, text);
+    if (!excused) {
+        machine_note_last_lines(server->machine, server->program);
+    }
     if (excused && !server->terminating) {
         sim_note(env,
                  "A server's exit did not count as a crash, because it followed a disk error.");
@@ -318,13 +324,14 @@ static void take_notice(struct server *server, struct sim_env *env,
                         const struct machine_notice *notice)
 {
     const bool of_adapter = server->adapter != SIM_NOBODY && notice->program == server->adapter;
-    if (notice->kind == MACHINE_REFUSED) {
-        sim_note(env, "A system call failed, because it is not simulated: %s", notice->text);
-    } else if (notice->kind == MACHINE_FAILED) {
+    if (notice->kind == MACHINE_FAILED || notice->kind == MACHINE_LIMIT) {
         server_give_up(server, env, "has %s that %s", of_adapter ? "an adapter" : "a server",
                        notice->text);
     } else if (of_adapter) {
         take_adapter_notice(server, env, notice);
+    } else if (notice->kind == MACHINE_REPORT) {
+        (void)snprintf(server->crash, sizeof server->crash, "the server has a report of %s",
+                       notice->text);
     } else if (notice->kind == MACHINE_LISTENS) {
         note_listening(server, env, (uint32_t)notice->status);
     } else if (notice->kind == MACHINE_ENDED) {
@@ -360,7 +367,7 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
         note_disk_errors(server, env, event->kind);
     }
     struct machine_notice notice;
-    while (!server->over && machine_next(server->machine, &notice)) {
+    while (!server->over && !server->crash[0] && machine_next(server->machine, &notice)) {
         take_notice(server, env, &notice);
     }
     if (server->crash[0]) {

@@ -126,13 +126,6 @@ static size_t get_hex(const char *at, uint8_t *data, size_t size_bytes)
 
 /* ---- Requests ------------------------------------------------------------------------------ */
 
-static int open_in_proc(const char *name)
-{
-    char path[64];
-    (void)snprintf(path, sizeof path, "/proc/%d/%s", (int)selected()->guest.id, name);
-    return open(path, (name[0] == 'm' ? O_RDWR : O_RDONLY) | O_CLOEXEC);
-}
-
 /* Through /proc, which can also write to code. */
 static const char *access_memory(const char *packet)
 {
@@ -140,7 +133,9 @@ static const char *access_memory(const char *packet)
     char *at;
     const off_t address = (off_t)strtoull(packet + 1, &at, 16);
     const size_t size_bytes = sim_min(strtoull(at + (*at == ','), &at, 16), sizeof data);
-    const int memory = open_in_proc("mem");
+    char path[64];
+    (void)snprintf(path, sizeof path, "/proc/%d/mem", (int)selected()->guest.id);
+    const int memory = open(path, O_RDWR | O_CLOEXEC);
     const ssize_t count =
         packet[0] == 'm'
             ? pread(memory, data, size_bytes, address)
@@ -175,11 +170,13 @@ static const char *access_registers(const char *packet)
 /* gdb finds the program's load address there. */
 static void send_auxiliary_vector(const char *range)
 {
-    const int file = open_in_proc("auxv");
-    const ssize_t count = pread(file, session.reply + 1, PACKET_BYTES / 2, strtol(range, NULL, 16));
-    (void)close(file);
+    struct guest_layout layout;
+    (void)guest_layout(&selected()->guest, &layout);
+    const uint64_t at = sim_min(layout.vector_begin + strtoull(range, NULL, 16), layout.vector_end);
+    const size_t size_bytes = sim_min(layout.vector_end - at, PACKET_BYTES / 2);
     session.reply[0] = 'l';
-    send_packet(session.reply, 1 + (count > 0 ? (size_t)count : 0));
+    send_packet(session.reply,
+                1 + (get(selected(), at, session.reply + 1, size_bytes) ? size_bytes : 0));
 }
 
 static const char *list_threads(void)

@@ -19,7 +19,7 @@ def main() -> None:
         f"const char *const guest_call_names[GUEST_CALLS] = {{{names}}};\n"
         f"const uint8_t guest_vdso[] = {{{image}}};\n"
         "const size_t guest_vdso_bytes = sizeof guest_vdso;\n"
-        '_Static_assert(sizeof guest_vdso <= GUEST_STUB_AT - GUEST_VDSO_AT, "the vDSO fits");\n',
+        '_Static_assert(sizeof guest_vdso <= GUEST_PAGE_AT - GUEST_VDSO_AT, "the vDSO fits");\n',
         encoding="ascii",
     )
 

@@ -10,6 +10,7 @@
 #include "nodes/supervisor/files/files.h"
 #include "nodes/supervisor/io/io.h"
 #include "nodes/supervisor/net/net.h"
+#include "nodes/supervisor/reports.h"
 #include "nodes/supervisor/tasks/tasks.h"
 
 enum wait {
@@ -34,7 +35,9 @@ struct thread {
     char name[16];
     uint64_t clear_id_at; /* set_tid_address() */
     uint64_t cpu_ns;
-    uint32_t spins; /* Calls in a row that only yielded or read the clock. */
+    uint32_t spins;          /* Calls in a row that only yielded or read the clock. */
+    struct spinner *spinner; /* Not NULL: it is parked (spinners.h). */
+    bool has_spun;
     struct signals pending;
     struct thread_traits traits;
     /* The current call. */
@@ -63,7 +66,12 @@ struct thread {
     uint64_t usual_mask;
 };
 
+#define LAST_LINES 8
+
 struct program {
+    struct report_reader reports;
+    char last_lines[LAST_LINES][240];
+    uint64_t line_count;
     int process_id;
     struct file *input;    /* The writing end of its stdin. */
     struct bytes lines[2]; /* The unfinished lines of stdout and stderr. */
@@ -118,7 +126,17 @@ struct machine {
         uint64_t cpu_ns;    /* Real, of all processes. */
         uint64_t now_ns;    /* Virtual. */
         uint64_t excess_ns; /* Cpu time that no progress of virtual time has made up for. */
+        uint32_t numbers;
     } pace;
+    struct {
+        uint64_t since_ns;
+        uint64_t seen_ns;   /* When a thread was last parked. */
+        uint32_t lap_steps; /* Of the last loop. */
+        uint64_t cpu_ns;    /* Real, at the first look at the running thread. */
+        bool preempts;
+    } spinning;
+    long (*read_input)(void *data, size_t size_bytes); /* As in struct machine_options. */
+    long (*write_output)(int file, const void *data, size_t size_bytes);
     bool called[GUEST_CALLS];
     struct bytes used; /* The names that call_uses() has seen, each with its NUL. */
     uint8_t *buffer;   /* TRANSFER_BYTES */
@@ -169,6 +187,9 @@ long call_wait(struct thread *t, enum wait wait);
 /* Wait for events of the file; -EAGAIN if it must not block. */
 long call_wait_for(struct thread *t, struct file *file, uint32_t events, int flags);
 
+/* tasks/exec.c: load a program into the first thread of a new process. Returns 0 or -errno. */
+long exec_first(struct thread *t, const char *path);
+
 /* ---- output.c ------------------------------------------------------------------------------ */
 
 void bytes_append(struct bytes *bytes, const void *data, size_t size_bytes);
@@ -180,9 +201,12 @@ static inline size_t bytes_size(const struct bytes *bytes)
 void notice_add(struct machine *m, enum machine_notice_kind kind, uint32_t program, int status,
                 const char *text);
 bool notice_take(struct machine *m, struct machine_notice *notice);
-/* Stop the machine with MACHINE_FAILED. */
-void notice_failure(struct machine *m, uint32_t program, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void notice_stop(struct machine *m, enum machine_notice_kind kind, uint32_t program,
+                 const char *format, ...) __attribute__((format(printf, 4, 5)));
+#define notice_failure(m, ...) notice_stop(m, MACHINE_FAILED, __VA_ARGS__)
+#define notice_limit(m, ...) notice_stop(m, MACHINE_LIMIT, __VA_ARGS__)
+struct file *input_new(struct machine *m); /* For `read_input`. */
+void output_note_last_lines(struct machine *m, uint32_t program);
 struct file *output_new(struct machine *m, uint32_t program, uint32_t stream);
 void output_flush(struct machine *m, uint32_t program); /* Report unfinished lines. */
 

@@ -5,6 +5,7 @@
 #include "nodes/supervisor/debugger.h"
 #include "nodes/supervisor/scheduler.h"
 
+#define SHELL "/bin/sh"
 #define START_NS_MAX SIM_MS /* Servers that seed from the clock must not start together. */
 
 static struct machine *machines; /* All that run, for machine_debug(). */
@@ -83,6 +84,8 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     machines = m;
     m->env = env;
     m->disk = disk_of(env);
+    m->read_input = options->read_input;
+    m->write_output = options->write_output;
     m->cpus = options->cpus;
     m->linux_timers = options->linux_timers;
     m->memory_bytes = options->memory_bytes;
@@ -92,8 +95,8 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     m->idle = true;
     guest_watch_open();
     if (!guest_shared_open(&m->shared)) {
-        notice_failure(m, 0, "could not be started, because memfd_create or its file failed: %s",
-                       strerror(errno));
+        notice_limit(m, 0, "could not be started, because memfd_create or its file failed: %s",
+                     strerror(errno));
         guest_shared_close(&m->shared);
         m->shared = (struct guest_shared){.file = -1, .page = &no_page};
     }
@@ -163,9 +166,18 @@ static bool launch(struct machine *m, struct guest *guest, const char *command,
     struct bytes line = {0};
     bytes_append(&line, "exec ", is_plain ? 5 : 0);
     bytes_append(&line, command, strlen(command));
-    uint8_t random[16];
-    random_fill(m, random, sizeof random);
-    const bool ok = guest_launch(guest, &m->shared, (char *)line.data, environment, random);
+    size_t count = 0;
+    bool has_leak_options = false;
+    for (; environment[count]; count++) {
+        has_leak_options |= strncmp(environment[count], "LSAN_OPTIONS=", 13) == 0;
+    }
+    const char **variables = (const char **)disk_alloc((count + 2) * sizeof *variables);
+    memcpy((void *)variables, (const void *)environment, count * sizeof *variables);
+    variables[count] =
+        has_leak_options ? NULL : "LSAN_OPTIONS=detect_leaks=0"; /* It needs ptrace. */
+    const bool ok = guest_launch(
+        guest, &m->shared, (const char *const[]){SHELL, "-c", (char *)line.data, NULL}, variables);
+    free((void *)variables);
     free(line.data);
     return ok;
 }
@@ -191,20 +203,21 @@ uint32_t machine_start(struct machine *machine, const char *command, const char 
         m->programs[number].process_id = process->group = process->id;
         m->programs[number].listener = guest.listener;
         process->folder = inode_at(m, folder);
-        process->executable = inode_at(m, "/bin/sh");
         process->umask = 022;
-        disk_hold(process->executable);
-        descriptor_set(m, process, 0, input[0], false);
+        descriptor_set(m, process, 0, m->read_input ? input_new(m) : input[0], false);
         descriptor_set(m, process, 1, output_new(m, number, 0), false);
         descriptor_set(m, process, 2, output_new(m, number, 1), false);
         scheduler_set_clocks(m);
         m->shared.page->now_ns += sim_random_between(m->env, 0, START_NS_MAX);
-        (void)snprintf(t->name, sizeof t->name, "sh");
+        const long error = exec_first(t, SHELL);
+        if (error) {
+            notice_limit(m, number, "could not be started: " SHELL ": %s", strerror((int)-error));
+        }
         m->idle = false;
     } else {
         const char *why = machine_unavailable();
-        notice_failure(m, number, "could not be started: %s",
-                       why ? why : "the operating system refused to create another process");
+        notice_limit(m, number, "could not be started: %s",
+                     why ? why : "the operating system refused to create another process");
     }
     file_release(m, input[0]);
     return number;
@@ -287,6 +300,11 @@ const char *machine_half_line(struct machine *machine, uint32_t program)
 {
     const struct bytes *line = &machine->programs[program].lines[0];
     return line->end > 0 ? (const char *)line->data : NULL;
+}
+
+void machine_note_last_lines(struct machine *machine, uint32_t program)
+{
+    output_note_last_lines(machine, program);
 }
 
 bool machine_disk_failed(struct machine *machine)

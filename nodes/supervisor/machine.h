@@ -31,6 +31,10 @@ struct machine_options {
     uint64_t memory_bytes; /* The limit for all programs together, and again for their files. */
     /* Real folders in which changes reach the real file system, separated by ':'; may be NULL. */
     const char *open_folders;
+    /* If given, they replace machine_input() and the notices of lines. They return the count of
+     * bytes read, and 0 or -errno. */
+    long (*read_input)(void *data, size_t size_bytes);
+    long (*write_output)(int file, const void *data, size_t size_bytes);
     const char *user;  /* Of all programs: "USER[:GROUP]", by name or number. NULL or "": 1000. */
     bool linux_timers; /* Old TCP connections back off, and epoll_wait() has Linux's slack. */
 };
@@ -82,6 +86,9 @@ bool machine_is_syncing(const struct machine *machine);
 
 /* The unfinished line of a program's standard output; NULL if there is none. */
 const char *machine_half_line(struct machine *machine, uint32_t program);
+
+/* Add the last lines that the program has printed to the notes of the run. */
+void machine_note_last_lines(struct machine *machine, uint32_t program);
 
 /* Has a call failed because of a disk fault (EIO, ENOSPC), or read a damaged file, since this was
  * last asked? Always true once such a file is mapped, because reads of memory cannot be seen. */

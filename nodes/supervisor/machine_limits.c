@@ -3,7 +3,15 @@
 #include <inttypes.h>
 
 #define COMPUTING_S_MAX 10
-#define SLOWDOWN_MAX 100 /* Cpu time for each unit of virtual time, in the long term. */
+#define SLOWDOWN_MAX 100          /* Cpu time for each unit of virtual time, in the long term. */
+#define OPENING_NS (100 * SIM_MS) /* Cpu time for each new file, socket or process. */
+
+uint64_t limits_computing_ns(void)
+{
+    const char *given = getenv("FALLACY_CPU_LIMIT");
+    const uint64_t seconds = given ? strtoull(given, NULL, 10) : 0;
+    return (seconds ? sim_min(seconds, UINT32_MAX) : COMPUTING_S_MAX) * SIM_S;
+}
 
 static void check_memory(struct machine *m, uint32_t program)
 {
@@ -13,8 +21,8 @@ static void check_memory(struct machine *m, uint32_t program)
         size_bytes += own ? guest_memory_bytes(&process->first->guest) : 0;
     }
     if (size_bytes > m->memory_bytes) {
-        notice_failure(m, program, "uses more than the %" PRIu64 " MiB of the setting \"memory\"",
-                       m->memory_bytes >> 20);
+        notice_limit(m, program, "uses more than the %" PRIu64 " MiB of the setting \"memory\"",
+                     m->memory_bytes >> 20);
     }
 }
 
@@ -35,16 +43,20 @@ static void check_pace(struct machine *m, const struct thread *t)
     for (const struct process *process = m->processes; process; process = process->next) {
         cpu_ns += process->first ? guest_cpu_ns(&process->first->guest) : 0;
     }
-    const uint64_t allowed_ns = SLOWDOWN_MAX * (now_ns(m) - m->pace.now_ns);
+    const uint64_t allowed_ns =
+        (m->spinning.preempts ? 0 : SLOWDOWN_MAX) * (now_ns(m) - m->pace.now_ns) +
+        OPENING_NS * (m->numbers - m->pace.numbers);
+    m->pace.numbers = m->numbers;
     m->pace.excess_ns += cpu_ns - sim_min(cpu_ns, m->pace.cpu_ns);
     m->pace.excess_ns -= sim_min(m->pace.excess_ns, allowed_ns);
     m->pace.cpu_ns = cpu_ns;
     m->pace.now_ns = now_ns(m);
-    if (m->pace.excess_ns > COMPUTING_S_MAX * SIM_S) {
-        notice_failure(m, t->process->program,
-                       "ran for %d s without waiting, while virtual time almost stopped; "
-                       "thread %d (%s) is probably in an endless loop",
-                       COMPUTING_S_MAX, t->id, t->name);
+    if (m->pace.excess_ns > limits_computing_ns()) {
+        notice_limit(m, t->process->program,
+                     "ran for %" PRIu64
+                     " s without waiting, while virtual time almost stopped. Thread %d (%s) is in "
+                     "an endless loop, or needs more cpu seconds than FALLACY_CPU_LIMIT allows",
+                     limits_computing_ns() / SIM_S, t->id, t->name);
     }
 }
 

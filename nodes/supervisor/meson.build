@@ -9,15 +9,22 @@ if supervises
               '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'])
   supervisor_sources = files(
     'debugger.c',
+    'guest/binary.c',
     'guest/cpu.c',
     'guest/cures.c',
     'guest/guest.c',
+    'guest/instruction.c',
     'guest/launch.c',
+    'guest/load.c',
+    'guest/space.c',
+    'guest/spin.c',
     'guest/watch.c',
     'machine.c',
     'machine_limits.c',
     'output.c',
+    'reports.c',
     'scheduler.c',
+    'spinners.c',
     'table.c',
   ) + [custom_target('guest_tables', input: vdso, output: 'guest_tables.c',
     command: [find_program('generate.py'), '@OUTPUT@', '@INPUT@', compiler])]

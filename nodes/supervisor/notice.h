@@ -12,10 +12,11 @@ enum machine_notice_kind {
     MACHINE_LOG,     /* text: a line of standard error */
     MACHINE_ENDED,   /* status: as waitpid() gives it; text: "exited with code 1" */
     MACHINE_LISTENS, /* status: a TCP port on which the program has begun to listen */
-    MACHINE_REFUSED, /* text: a system call that is not simulated and failed; once for each */
-    /* The machine cannot go on: a limit, an endless loop. text: the rest of a sentence whose
-     * subject is the program, such as "computed for 10 s without a system call". */
+    MACHINE_REPORT,  /* text: the summary of a sanitizer's report */
+    /* The machine cannot go on. text: the rest of a sentence whose subject is the program, such as
+     * "writes output endlessly". */
     MACHINE_FAILED,
+    MACHINE_LIMIT, /* The same, but the program may be right: the host is too slow or too small. */
 };
 
 struct machine_notice {

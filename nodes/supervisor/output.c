@@ -3,6 +3,8 @@
 
 #include <stdarg.h>
 
+#include "sim/world/program.h"
+
 #define PRINTED_MIB_MAX 256 /* From one boot on. */
 #define BUSY_LINES_MAX 100000
 #define LOG_LINE_BYTES 4096 /* A longer line of standard error is split. */
@@ -54,7 +56,8 @@ bool notice_take(struct machine *m, struct machine_notice *notice)
     return m->taken != NULL;
 }
 
-void notice_failure(struct machine *m, uint32_t program, const char *format, ...)
+void notice_stop(struct machine *m, enum machine_notice_kind kind, uint32_t program,
+                 const char *format, ...)
 {
     char text[400];
     va_list arguments;
@@ -62,7 +65,7 @@ void notice_failure(struct machine *m, uint32_t program, const char *format, ...
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     if (!m->failed) {
-        notice_add(m, MACHINE_FAILED, program, 0, text);
+        notice_add(m, kind, program, 0, text);
     }
     m->failed = true;
 }
@@ -75,10 +78,28 @@ struct output {
 
 static void end_line(struct machine *m, uint32_t program, uint32_t stream)
 {
-    struct bytes *line = &m->programs[program].lines[stream];
-    notice_add(m, stream ? MACHINE_LOG : MACHINE_OUTPUT, program, 0, (const char *)line->data);
-    line->end = 0;
+    struct program *p = &m->programs[program];
+    const char *line = (const char *)p->lines[stream].data;
+    notice_add(m, stream ? MACHINE_LOG : MACHINE_OUTPUT, program, 0, line);
+    if (report_read(&p->reports, line)) {
+        notice_add(m, MACHINE_REPORT, program, 0, p->reports.summary);
+    }
+    if (line[0]) {
+        (void)snprintf(p->last_lines[p->line_count++ % LAST_LINES], sizeof *p->last_lines, "%s",
+                       line);
+    }
+    p->lines[stream].end = 0;
     m->busy_lines++;
+}
+
+void output_note_last_lines(struct machine *m, uint32_t program)
+{
+    const struct program *p = &m->programs[program];
+    const char *node = sim_node_name(m->env, sim_self(m->env));
+    for (uint64_t i = p->line_count - sim_min(p->line_count, LAST_LINES); i < p->line_count; i++) {
+        sim_note(m->env, "The last lines of %s:", node);
+        sim_note(m->env, "  %s", p->last_lines[i % LAST_LINES]);
+    }
 }
 
 void output_flush(struct machine *m, uint32_t program)
@@ -88,23 +109,38 @@ void output_flush(struct machine *m, uint32_t program)
     }
 }
 
+static long split_lines(struct machine *m, const struct output *output, long taken)
+{
+    struct bytes *line = &m->programs[output->program].lines[output->stream];
+    for (const uint8_t *at = m->buffer, *end = at + taken; at < end;) {
+        const uint8_t *newline = memchr(at, '\n', (size_t)(end - at));
+        bytes_append(line, at, (size_t)((newline ? newline : end) - at));
+        if (newline || (output->stream == 1 && line->end >= LOG_LINE_BYTES)) {
+            end_line(m, output->program, output->stream);
+        }
+        at = newline ? newline + 1 : end;
+    }
+    return 0;
+}
+
 static long write_output(struct thread *t, struct file *file, struct transfer *transfer)
 {
     const struct output *output = (struct output *)file;
     struct machine *m = t->machine;
-    struct bytes *line = &m->programs[output->program].lines[output->stream];
     while (t->done_bytes < transfer->size_bytes && !m->failed) {
         const long taken = transfer_take(t, transfer, TRANSFER_BYTES);
         if (taken < 0) {
             return taken;
         }
-        for (const uint8_t *at = m->buffer, *end = at + taken; at < end;) {
-            const uint8_t *newline = memchr(at, '\n', (size_t)(end - at));
-            bytes_append(line, at, (size_t)((newline ? newline : end) - at));
-            if (newline || (output->stream == 1 && line->end >= LOG_LINE_BYTES)) {
-                end_line(m, output->program, output->stream);
-            }
-            at = newline ? newline + 1 : end;
+        sim_hash_written(m->env, m->buffer, (size_t)taken);
+        const long error = m->write_output
+                               ? m->write_output(1 + (int)output->stream, m->buffer, (size_t)taken)
+                               : split_lines(m, output, taken);
+        if (error == -EPIPE) {
+            signal_self(t, SIGPIPE);
+        }
+        if (error) {
+            return error;
         }
         t->done_bytes += (size_t)taken;
         m->printed_bytes += (uint64_t)taken;
@@ -133,4 +169,23 @@ struct file *output_new(struct machine *m, uint32_t program, uint32_t stream)
     output->program = program;
     output->stream = stream;
     return &output->file;
+}
+
+static long read_input(struct thread *t, struct file *file, struct transfer *transfer)
+{
+    struct machine *m = t->machine;
+    const long count = m->read_input(m->buffer, sim_min(transfer->size_bytes, TRANSFER_BYTES));
+    return count ? transfer_give(t, transfer, m->buffer, (size_t)count) : 0;
+}
+
+static uint32_t input_events(const struct file *file)
+{
+    return POLLIN;
+}
+
+struct file *input_new(struct machine *m)
+{
+    static const struct file_type type = {
+        .mode = S_IFIFO, .read = read_input, .events = input_events};
+    return file_new(m, &type, sizeof(struct file), O_RDONLY);
 }

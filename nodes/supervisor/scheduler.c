@@ -4,6 +4,7 @@
 
 #include "nodes/supervisor/debugger.h"
 #include "nodes/supervisor/machine_limits.h"
+#include "nodes/supervisor/spinners.h"
 #include "sim/host/calls.h"
 
 #define SLICE_NS (100 * SIM_US)
@@ -54,6 +55,10 @@ static void charge_call(struct thread *t)
 /* Returns the signal with which the thread goes on, or 0. */
 static int on_fault(struct thread *t, const siginfo_t *fault)
 {
+    if (fault->si_signo == SIGSEGV && guest_grow_stack(&t->guest, (uintptr_t)fault->si_addr,
+                                                       t->process->limits[RLIMIT_STACK].rlim_cur)) {
+        return 0;
+    }
     const bool emulated = fault->si_signo == SIGSEGV && fault->si_code == SI_KERNEL &&
                           guest_emulate(&t->guest, t->machine->shared.page);
     const bool stops = emulated ? t->guest.steps : fault->si_signo == SIGTRAP;
@@ -66,24 +71,36 @@ static void step(struct thread *t)
     struct machine *m = t->machine;
     int signal = signal_deliver(t);
     bool stopped = true;
+    uint32_t beats = 0;
+    uint32_t looks = 0;
     m->shared.page->reads_left = CLOCK_READS;
     while (t->wait == WAIT_NONE && !t->process->stopped && !m->failed) {
         siginfo_t fault;
         if (stopped) {
             guest_resume(&t->guest, signal);
+            signal = 0;
         }
         const enum guest_stop stop = guest_wait(&t->guest, &fault);
         stopped = stop != GUEST_TICK;
         if (stop == GUEST_AT_CALL) {
             charge_call(t);
             call_begin(t);
+            spinner_called(t);
             return;
         }
-        if (stop == GUEST_GONE) {
-            notice_failure(m, t->process->program,
-                           "was killed from outside of the simulation, perhaps for lack of memory");
+        if (stop == GUEST_TICK && beats++ > 0) {
+            guest_interrupt(&t->guest);
+        } else if (stop == GUEST_INTERRUPTED && spinner_park(t, ++looks)) {
+            return;
+        } else if (stop == GUEST_GONE) {
+            notice_limit(m, t->process->program,
+                         "was killed from outside of the simulation, perhaps for lack of memory");
         } else if (stop == GUEST_FAULTED) {
             signal = on_fault(t, &fault);
+            if (signal == 0 && m->shared.page->reads_left < 0) { /* It loops on rdtsc. */
+                m->shared.page->now_ns += SIM_US << sim_min(t->spins++, 10);
+                return;
+            }
         }
         limits_check(t);
     }
@@ -102,6 +119,9 @@ static uint64_t wake_threads(struct machine *m)
         m->changed = false;
         for (uint32_t i = 0; i < m->thread_count && !m->stops; i++) {
             struct thread *t = m->threads[i];
+            if (t->spinner && t != m->starved && !t->process->stopped) {
+                next_ns = sim_min(next_ns, spinner_wake(t));
+            }
             if (t->wait == WAIT_NONE || t->wait == WAIT_ENDED || t == m->starved ||
                 t->process->stopped) {
                 continue;
@@ -120,7 +140,7 @@ static uint64_t wake_threads(struct machine *m)
 
 static bool can_run(const struct machine *m, const struct thread *t)
 {
-    return t && t->wait == WAIT_NONE && t != m->starved && !t->process->stopped;
+    return t && t->wait == WAIT_NONE && !t->spinner && t != m->starved && !t->process->stopped;
 }
 
 static struct thread *choose(struct machine *m)

@@ -14,13 +14,14 @@ const struct support support_rows[] = {
 };
 const size_t support_row_count = sizeof support_rows / sizeof *support_rows;
 
-const char *const support_kind_names[] = {"system call", "socket family", "option", "file",
-                                          "other"};
+const char *const support_kind_names[] = {"System calls", "Socket families", "Options", "Files",
+                                          "Others"};
 const char *const support_level_names[] = {"full", "fallback", "partial", "refused"};
 
 const struct support *support_of(const char *name)
 {
-    static const struct support unlisted = {SUPPORT_OTHER, SUPPORT_REFUSED, "", "not simulated"};
+    static const struct support unlisted = {SUPPORT_OTHER, SUPPORT_REFUSED, "",
+                                            "it fails, as on a kernel that lacks it"};
     for (const struct support *row = support_rows; row < support_rows + support_row_count; row++) {
         for (const char *at = row->names; *at; at += strspn(at, ", ")) {
             char pattern[128];

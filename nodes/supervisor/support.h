@@ -26,7 +26,7 @@ extern const struct support support_rows[];
 extern const size_t support_row_count;
 extern const char *const support_kind_names[], *const support_level_names[];
 
-/* The first row that has the name, or else one without names that says "not simulated". */
+/* The first row that has the name, or else a refusal without names. */
 const struct support *support_of(const char *name);
 
 #endif

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include "nodes/supervisor/support.h"
+#include "sim/world/program.h"
 
 typedef long (*handler_fn)(struct thread *t);
 
@@ -68,6 +69,8 @@ void call_release(struct thread *t)
     }
     disk_drop(t->machine->disk, t->synced);
     t->synced = NULL;
+    free(t->spinner);
+    t->spinner = NULL;
     free(t->created);
     t->created = NULL;
     t->deadline_ns = SIM_NEVER;
@@ -100,8 +103,10 @@ void call_uses(const struct thread *t, const char *format, ...)
         }
     }
     bytes_append(used, name, strlen(name) + 1);
-    if (support_of(name)->level != SUPPORT_FULL) {
-        notice_add(t->machine, MACHINE_REFUSED, t->process->program, 0, name);
+    const struct support *row = support_of(name);
+    if (row->level != SUPPORT_FULL) {
+        sim_departs(t->machine->env, name, support_level_names[row->level], row->note,
+                    row->level == SUPPORT_FALLBACK);
     }
 }
 

@@ -93,6 +93,10 @@ const char *machine_half_line(struct machine *machine, uint32_t program)
     return NULL;
 }
 
+void machine_note_last_lines(struct machine *machine, uint32_t program)
+{
+}
+
 bool machine_disk_failed(struct machine *machine)
 {
     return false;

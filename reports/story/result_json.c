@@ -129,6 +129,18 @@ static void add_breakdowns(cJSON *object, const struct sim_world *world)
     }
 }
 
+static void add_departures(cJSON *object, const struct sim_world *world)
+{
+    const struct sim_departure *each = sim_world_departures(world);
+    for (cJSON *rows = each ? cJSON_AddArrayToObject(object, "not_simulated") : NULL; each;
+         each = each->next) {
+        cJSON *row = result_json_row(rows);
+        (void)cJSON_AddStringToObject(row, "name", each->name);
+        (void)cJSON_AddStringToObject(row, "level", each->level);
+        (void)cJSON_AddStringToObject(row, "note", each->note);
+    }
+}
+
 cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *world,
                        uint64_t wall_ns, bool met)
 {
@@ -146,6 +158,7 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     if (*sim_world_notes(world)) {
         (void)cJSON_AddStringToObject(object, "notes", sim_world_notes(world));
     }
+    add_departures(object, world);
     add_servers(object, world);
     (void)cJSON_AddItemToObject(object, "checks", checks_json(world));
     (void)outcome_checks_off(sim_world_plan(world), add_name,

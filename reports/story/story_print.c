@@ -415,6 +415,13 @@ static void print_notes(const struct sim_world *world, const struct sim_metrics 
         programs |= strcmp(plan->nodes[plan->groups[g].first_node].kind->name, "process") == 0;
     }
     fputs(sim_world_notes(world), stream);
+    uint32_t fallbacks = 0;
+    for (const struct sim_departure *each = sim_world_departures(world); each; each = each->next) {
+        if (each->harmless) {
+            fprintf(stream, "%s %s", fallbacks++ ? "," : "Programs had to do without:", each->name);
+        }
+    }
+    fputs(fallbacks ? "\n" : "", stream);
     if (programs && metrics->messages_retransmitted > 0) {
         (void)fputs(
             "Streams retransmitted lost messages. To drop them, as Maelstrom does, give the "

@@ -59,6 +59,17 @@ static void append_memory(const struct sim_world *world, char *text)
     }
 }
 
+static void append_departures(const struct sim_world *world, char text[SIM_DETAIL_MAX])
+{
+    const char *before = "; not fully simulated: ";
+    for (const struct sim_departure *each = world->departures; each; each = each->next) {
+        if (!each->harmless) {
+            sim_append(text, SIM_DETAIL_MAX, "%s%s", before, each->name);
+            before = ", ";
+        }
+    }
+}
+
 void sim_world_stop_text(const struct sim_world *world, char text[SIM_DETAIL_MAX])
 {
     const enum sim_limit limit = sim_world_limit(world);
@@ -82,6 +93,7 @@ void sim_world_stop_text(const struct sim_world *world, char text[SIM_DETAIL_MAX
         break;
     case SIM_LIMIT_PROGRAM:
         sim_append(text, SIM_DETAIL_MAX, "%s", world->stall.words);
+        append_departures(world, text);
         break;
     case SIM_LIMIT_NONE:
         break;

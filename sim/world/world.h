@@ -87,6 +87,18 @@ uint32_t sim_world_current_node(const struct sim_world *world);
 /* The sentences of sim_note(), each with its end of line; "" if there are none. */
 const char *sim_world_notes(const struct sim_world *world);
 
+/* A part of Linux that a program has used, and that is not fully simulated. */
+struct sim_departure {
+    struct sim_departure *next;
+    const char *level;
+    const char *note;
+    bool harmless; /* Programs expect it to fail, and have a fallback. */
+    char name[];
+};
+const struct sim_departure *sim_world_departures(const struct sim_world *world);
+/* Does the current node run supervised programs, which have their own limits on real time? */
+bool sim_world_is_in_program(const struct sim_world *world);
+
 uint64_t sim_world_now_ns(const struct sim_world *world);
 uint64_t sim_world_hash(const struct sim_world *world);
 uint64_t sim_world_events(const struct sim_world *world); /* Records in the trace. */

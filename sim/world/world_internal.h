@@ -257,8 +257,9 @@ struct sim_world {
     const struct sim_message *sent; /* Valid while a sink gets the record of its sending. */
     char last_words[400];           /* The message of sim_fail(). */
     char *notes;                    /* Lines of sim_note(); NULL: none. */
-    bool real_clock;                /* sim_uses_real_clock() was called. */
-    uint8_t transport;              /* Its enum sim_transport, if the sender chose one. */
+    struct sim_departure *departures;
+    bool real_clock;   /* sim_uses_real_clock() was called. */
+    uint8_t transport; /* Its enum sim_transport, if the sender chose one. */
     bool ended;
     bool out_of_memory;
     bool faults_due; /* Faults tied to calls strike when this step ends. */

@@ -27,10 +27,10 @@ static void add_line(uint32_t node, const char *kind, const char *text)
 
 static void on_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
-    static const char *const kinds[] = {[MACHINE_OUTPUT] = "",
-                                        [MACHINE_LOG] = "",
-                                        [MACHINE_ENDED] = "ended: ",
-                                        [MACHINE_FAILED] = "failed: "};
+    static const char *const kinds[] = {
+        [MACHINE_OUTPUT] = "",         [MACHINE_LOG] = "",
+        [MACHINE_ENDED] = "ended: ",   [MACHINE_REPORT] = "report: ",
+        [MACHINE_FAILED] = "failed: ", [MACHINE_LIMIT] = "limit: "};
     struct machine **machine = state;
     if (event->kind == SIM_EVENT_BOOT) {
         char folder[4096] = "/";
@@ -45,11 +45,8 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
         (void)machine_event(*machine, event);
     }
     for (struct machine_notice notice; machine_next(*machine, &notice);) {
-        if (notice.kind == MACHINE_FAILED) {
+        if (notice.kind >= MACHINE_FAILED) {
             rig_output[sim_self(env)][strnlen(rig_output[sim_self(env)], 1 << 19)] = '\0';
-        }
-        if (notice.kind == MACHINE_REFUSED) {
-            sim_append(rig_departures, sizeof rig_departures, "%s\n", notice.text);
         }
         if (kinds[notice.kind]) {
             add_line(sim_self(env), kinds[notice.kind], notice.text);
@@ -88,6 +85,10 @@ void rig_run(struct stage *s, uint64_t seed)
     }
     rig_departures[0] = '\0';
     stage_run(s, seed);
+    for (const struct sim_departure *each = sim_world_departures(s->world); each;
+         each = each->next) {
+        sim_append(rig_departures, sizeof rig_departures, "%s\n", each->name);
+    }
     sim_world_close(s->world);
 }
 

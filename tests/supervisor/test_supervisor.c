@@ -147,18 +147,48 @@ Test(supervisor, an_unknown_call_is_refused_and_named_once)
 
 Test(supervisor, an_endless_loop_is_diagnosed)
 {
-    EXPECT_IN(rig_once(PROBE " spin", 1), "failed: ran for 10 s without waiting");
+    EXPECT_IN(rig_once(PROBE " spin", 1), "failed: spins for ever: its only thread, 100 (probe)");
+    EXPECT_IN(rig_once(PROBE " spin_in_thread", 1),
+              "limit: has spun for 30 s of virtual time; thread 101 (poller)");
+}
+
+Test(supervisor, spinning_threads_wait_for_the_others_and_the_run_repeats)
+{
+    for (uint64_t seed = 1; seed <= 2; seed++) {
+        char *first = strdup(rig_once(PROBE " spins", seed));
+        EXPECT_IN(first, "counting");
+        EXPECT_IN(first, "signalled");
+        cr_expect_str_eq(rig_once(PROBE " spins", seed), first);
+        EXPECT_IN(rig_departures, "with a counter");
+        cr_expect_null(strstr(rig_departures, "a long loop"));
+        free(first);
+    }
+}
+
+Test(supervisor, a_loop_that_ends_by_itself_is_left_alone)
+{
+    cr_expect_str_eq(rig_once(PROBE " computations", 1), "7 20000000 0\n" ENDED);
+    cr_expect_null(strstr(rig_departures, "loop"));
+}
+
+Test(supervisor, a_loop_whose_state_never_repeats_is_preempted_and_named)
+{
+    (void)setenv("FALLACY_CPU_LIMIT", "2", 1);
+    cr_expect_str_eq(rig_once(PROBE " spin_randomly", 1), "done\n" ENDED);
+    EXPECT_IN(rig_departures, "a long loop without calls");
 }
 
 Test(supervisor, a_loop_with_rare_calls_is_diagnosed)
 {
-    EXPECT_IN(rig_once(PROBE " spin_with_calls", 1), "while virtual time almost stopped");
+    (void)setenv("FALLACY_CPU_LIMIT", "1", 1);
+    EXPECT_IN(rig_once(PROBE " spin_with_calls", 1),
+              "limit: ran for 1 s without waiting, while virtual time almost stopped");
 }
 
 Test(supervisor, limits_name_their_cause_and_leave_no_process)
 {
     rig_memory_bytes = 64 << 20;
-    EXPECT_IN(rig_once(PROBE " fill_memory", 1), "failed: uses more than the 64 MiB");
+    EXPECT_IN(rig_once(PROBE " fill_memory", 1), "limit: uses more than the 64 MiB");
     EXPECT_IN(rig_once("cat /dev/zero >/data/big", 1), "failed: has written more than the 64 MiB");
     rig_memory_bytes = UINT64_C(1) << 30;
     EXPECT_IN(rig_once(PROBE " fork_always", 1), "failed: starts processes without end");
@@ -172,9 +202,9 @@ Test(supervisor, no_process_outlives_a_killed_supervisor)
 {
     char command[256];
     char count[256];
-    (void)snprintf(command, sizeof command, "setsid %s spin %s", PROBE, folder);
-    (void)snprintf(count, sizeof count, "grep -las 'spin.%s.$' /proc/[0-9]*/cmdline | wc -l",
-                   folder);
+    (void)snprintf(command, sizeof command, "setsid %s spin_with_calls %s", PROBE, folder);
+    (void)snprintf(count, sizeof count,
+                   "grep -las 'spin_with_calls.%s.$' /proc/[0-9]*/cmdline | wc -l", folder);
     const pid_t supervisor = fork();
     if (supervisor == 0) {
         _exit(rig_once(command, 1) == NULL);

@@ -97,6 +97,7 @@ static void emulate_cpuid(struct user_regs_struct *registers)
 
 static void emulate_rdtsc(struct user_regs_struct *registers, struct guest_page *page)
 {
+    page->reads_left--;
     page->now_ns += GUEST_CLOCK_READ_NS;
     const uint64_t cycles = 2 * page->now_ns; /* 2 GHz. */
     registers->rax = (uint32_t)cycles;

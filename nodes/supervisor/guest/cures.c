@@ -16,10 +16,6 @@ static const char *const names[CURE_COUNT] = {
 
 bool guest_cures(enum guest_cure cure)
 {
-    static const char *without;
-    if (!without) {
-        const char *value = getenv("FALLACY_WITHOUT_CURES");
-        without = value ? value : "";
-    }
-    return !*without || !strstr(without, names[cure]);
+    const char *without = getenv("FALLACY_WITHOUT_CURES");
+    return !without || !strstr(without, names[cure]);
 }

@@ -91,7 +91,7 @@ static void answer_notification(struct guest *guest)
 /* As next_status(), or NOTIFIED. */
 static int next_status_or_call(struct guest *guest)
 {
-    const uint64_t ticks = guest_ticks();
+    const uint64_t beats = guest_beats();
     while (guest->listener >= 0) {
         if (receive_notification(guest)) {
             return NOTIFIED;
@@ -100,7 +100,7 @@ static int next_status_or_call(struct guest *guest)
         if (waitpid(guest->id, &status, __WALL | WNOHANG) != 0) {
             return WIFSTOPPED(status) ? status : GONE;
         }
-        if (guest_ticks() != ticks) {
+        if (guest_beats() != beats) {
             return guest_memory_bytes(guest) > 0 ? TICKED : GONE;
         }
     }
@@ -122,6 +122,7 @@ void guest_hold(struct guest *guest)
 
 void guest_resume(struct guest *guest, int signal)
 {
+    guest->interrupted = false;
     if (guest->cpu != guest_core()) {
         guest->cpu = guest_core();
         cpu_set_t core;
@@ -151,14 +152,37 @@ enum guest_stop guest_wait(struct guest *guest, siginfo_t *signal)
         }
         if (is_event(status, PTRACE_EVENT_SECCOMP)) {
             load_registers(guest);
-            return GUEST_AT_CALL;
-        }
-        if (ptrace(PTRACE_GETSIGINFO, guest->id, NULL, signal) == 0 && signal->si_code > 0) {
+            if (guest->registers.orig_rax != SYS_brk) {
+                return GUEST_AT_CALL;
+            }
+            guest_return(guest, guest_brk(guest, guest->registers.rdi));
+        } else if (ptrace(PTRACE_GETSIGINFO, guest->id, NULL, signal) == 0 && signal->si_code > 0) {
             load_registers(guest);
-            return GUEST_FAULTED;
+            return signal->si_signo == SIGSYS ? GUEST_AT_CALL : GUEST_FAULTED;
+        } else if (guest->interrupted) {
+            load_registers(guest);
+            if ((long)guest->registers.orig_rax < 0) { /* It is not within a call. */
+                return GUEST_INTERRUPTED;
+            }
         }
-        guest_resume(guest, 0); /* A signal from outside of the simulation. */
+        guest_resume(guest, 0); /* This drops a signal from outside of the simulation. */
     }
+}
+
+void guest_interrupt(struct guest *guest)
+{
+    guest->interrupted = true;
+    (void)syscall(SYS_tgkill, guest->process, guest->id, SIGSTOP);
+}
+
+bool guest_step(struct guest *guest)
+{
+    guest->steps = true;
+    guest_resume(guest, 0);
+    guest->steps = false;
+    const int status = next_stop(guest);
+    load_registers(guest);
+    return status != GONE && WSTOPSIG(status) == SIGTRAP;
 }
 
 void guest_return(struct guest *guest, long result)
@@ -203,7 +227,7 @@ int guest_begin_call(struct guest *guest, long number, const uint64_t arguments[
 }
 
 /* The stub moves the result to rdi, and stops at a second call. */
-static long stub_result(const struct guest *guest, int status)
+long guest_call_result(const struct guest *guest, int status)
 {
     return status == GONE
                ? -ESRCH
@@ -212,7 +236,7 @@ static long stub_result(const struct guest *guest, int status)
 
 long guest_call(struct guest *guest, long number, const uint64_t arguments[6])
 {
-    return stub_result(guest, guest_begin_call(guest, number, arguments));
+    return guest_call_result(guest, guest_begin_call(guest, number, arguments));
 }
 
 long guest_clone(struct guest *guest, uint64_t flags, uint64_t stack, uint64_t tls,
@@ -224,7 +248,7 @@ long guest_clone(struct guest *guest, uint64_t flags, uint64_t stack, uint64_t t
     if (is_event(status, PTRACE_EVENT_CLONE) || is_event(status, PTRACE_EVENT_FORK)) {
         status = guest_next_trap(guest);
     }
-    const long id = stub_result(guest, status);
+    const long id = guest_call_result(guest, status);
     if (id < 0) {
         return id;
     }

@@ -17,6 +17,7 @@
 #include <sys/types.h>
 #include <sys/user.h>
 
+#include "nodes/supervisor/guest/binary.h"
 #include "nodes/supervisor/guest/page.h"
 
 #define GUEST_CALLS 512
@@ -29,11 +30,12 @@ struct guest {
     pid_t id;
     pid_t process;
     struct user_regs_struct registers;
-    bool changed;  /* The kernel does not have `registers` yet. */
-    bool steps;    /* A debugger wants it to stop after one instruction. */
-    int cpu;       /* The real one to which it is bound. */
-    int listener;  /* Delivers the notifications of its program; -1: there are none. */
-    bool notified; /* It awaits the answer to `notification`: `registers` has only the call. */
+    bool changed;     /* The kernel does not have `registers` yet. */
+    bool steps;       /* A debugger wants it to stop after one instruction. */
+    bool interrupted; /* Since it was last resumed. */
+    int cpu;          /* The real one to which it is bound. */
+    int listener;     /* Delivers the notifications of its program; -1: there are none. */
+    bool notified;    /* It awaits the answer to `notification`: `registers` has only the call. */
     uint64_t notification;
 };
 
@@ -45,7 +47,7 @@ struct guest_shared {
 /* ---- cures.c: each source of nondeterminism has a cure, which tests can turn off ---------- */
 
 enum guest_cure {
-    CURE_ADDRESSES,   /* No address space randomisation. */
+    CURE_ADDRESSES,   /* Mappings have the same addresses in every run. */
     CURE_RDTSC,       /* The time stamp counter follows virtual time. */
     CURE_CPUID,       /* The cpu has no rdrand, and is always core 0. */
     CURE_VDSO,        /* Clocks are read from our own vDSO. */
@@ -68,30 +70,79 @@ void guest_shared_close(struct guest_shared *shared);
 
 #define GUEST_USER 1000 /* The user and group id that guests see. */
 
-/* Start /bin/sh, stopped before its first instruction. `random` becomes its AT_RANDOM. The caller
- * closes its `listener` after it and all its descendants have ended. */
-bool guest_launch(struct guest *guest, const struct guest_shared *shared, const char *command,
-                  const char *const *environment, const uint8_t random[16]);
-
-/* Make the process's first thread execute the supervisor's open `file`. Returns 0 or -errno. */
-long guest_exec(struct guest *guest, const struct guest_shared *shared, int file,
-                uint64_t arguments, uint64_t environment, const uint8_t random[16]);
+/* Start a blank guest, for guest_load(). The caller closes its `listener` after it and all its
+ * descendants have ended. */
+bool guest_launch(struct guest *guest, const struct guest_shared *shared,
+                  const char *const *arguments, const char *const *environment);
 
 /* Open the supervisor's `file` in the guest; returns the real descriptor or -errno. */
 long guest_open(struct guest *guest, const struct guest_shared *shared, int file, int flags);
 
+/* ---- space.c ------------------------------------------------------------------------------- */
+
+/* Where the parts of a program lie. It is in the guest's own memory, so that fork() copies it. */
+struct guest_layout {
+    uint64_t heap_begin;
+    uint64_t heap_end;
+    uint64_t stack_begin;   /* It ends at GUEST_HIDDEN_AT. */
+    uint64_t stack_pointer; /* At the program's start. */
+    uint64_t vector_begin;  /* The auxiliary vector. */
+    uint64_t vector_end;
+    uint64_t arguments_begin;
+    uint64_t environment_begin; /* The arguments end there. */
+    uint64_t environment_end;
+};
+#define GUEST_LAYOUT_AT (GUEST_HIDDEN_AT - sizeof(struct guest_layout))
+#define GUEST_STACK_FLAGS (MAP_FIXED | MAP_GROWSDOWN | MAP_STACK | MAP_NORESERVE)
+bool guest_layout(const struct guest *guest, struct guest_layout *layout);
+
+/* Make the process of this first thread blank. Returns 0 or -errno; -ESRCH: it cannot go on. */
+long guest_exec(struct guest *guest, uint64_t arguments, uint64_t environment);
+/* The second half of that, for a guest that has just executed the blank program. */
+bool guest_arrange_space(struct guest *guest);
+
+long guest_map_zeros(struct guest *guest, uint64_t at, uint64_t size_bytes, int access, int flags);
+long guest_brk(struct guest *guest, uint64_t wanted);
+uint64_t guest_stack_begin(uint64_t limit_bytes);
+/* After a fault at `address`: true if a limit that was raised since the start gives room there. */
+bool guest_grow_stack(struct guest *guest, uint64_t address, uint64_t limit_bytes);
+
+static inline uint64_t guest_page_end(uint64_t address)
+{
+    return (address + PAGE_SIZE - 1) & PAGE_MASK;
+}
+
+/* ---- load.c -------------------------------------------------------------------------------- */
+
+struct guest_program {
+    struct binary binary;
+    struct binary loader; /* If the binary names one. */
+    const char *path;     /* As it was given to execve(). */
+    uint64_t stack_bytes;
+    uint32_t ids[4]; /* The real and the effective user, and the same for the group. */
+    uint8_t random[16];
+};
+/* The blank guest then stands before the program's first instruction. False: it cannot go on. */
+bool guest_load(struct guest *guest, const struct guest_shared *shared,
+                const struct guest_program *program);
+
 /* ---- guest.c ------------------------------------------------------------------------------- */
 
 enum guest_stop {
-    GUEST_AT_CALL, /* `registers` has the call. */
-    GUEST_FAULTED, /* An instruction raised `*signal`; `registers` is current. */
-    GUEST_TICK,    /* It is still running: see guest_watch_begin(). */
-    GUEST_GONE,    /* It was killed from outside. */
+    GUEST_AT_CALL,     /* `registers` has the call. */
+    GUEST_FAULTED,     /* An instruction raised `*signal`; `registers` is current. */
+    GUEST_TICK,        /* It is still running: see guest_watch_begin(). */
+    GUEST_INTERRUPTED, /* By guest_interrupt(); `registers` is current. */
+    GUEST_GONE,        /* It was killed from outside. */
 };
 
 /* Let it run. `signal`: the one that it faulted with or that guest_raise() sent, to be handled. */
 void guest_resume(struct guest *guest, int signal);
 enum guest_stop guest_wait(struct guest *guest, siginfo_t *signal);
+/* Stop a running guest between two instructions, unless it stops for another reason first. */
+void guest_interrupt(struct guest *guest);
+/* Run one instruction of an interrupted guest. False if it faults, which it will do again. */
+bool guest_step(struct guest *guest);
 
 /* Make all of `registers` valid, and the guest ready for ptrace. */
 void guest_hold(struct guest *guest);
@@ -103,6 +154,7 @@ void guest_return(struct guest *guest, long result);
 long guest_call(struct guest *guest, long number, const uint64_t arguments[6]);
 /* The first half of that: returns the wait status of the next stop that matters, or -1. */
 int guest_begin_call(struct guest *guest, long number, const uint64_t arguments[6]);
+long guest_call_result(const struct guest *guest, int status); /* The second half. */
 /* Resume, and return the wait status of the next stop by ptrace, or -1. */
 int guest_next_trap(struct guest *guest);
 
@@ -142,10 +194,12 @@ void guest_unshare_traps(void);
 /* Counted: while any machine exists, the supervisor stays on one core, which guests share. */
 void guest_watch_open(void);
 void guest_watch_close(void);
-/* Between these two, guest_wait() returns GUEST_TICK several times a second. */
+/* Between these two, guest_wait() returns GUEST_TICK at each beat, 100 times a second. */
 void guest_watch_begin(void);
 void guest_watch_end(void);
-uint64_t guest_ticks(void); /* So far. */
+void guest_watch_hurry(void); /* The next few beats come sooner. */
+uint64_t guest_beats(void);   /* So far. */
+uint64_t guest_ticks(void);   /* So far; one for every 20 beats. */
 int guest_core(void);
 void guest_end_wait(void); /* For signal handlers: guest_wait() looks at its guest again. */
 

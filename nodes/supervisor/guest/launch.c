@@ -1,7 +1,6 @@
-/* Starting a guest, and preparing each program that it executes. */
+/* Starting a guest: its filter, and the blank program into which load.c maps the real one. */
 #include "nodes/supervisor/guest/guest.h"
 
-#include <asm/prctl.h>
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -12,7 +11,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
-#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
@@ -20,9 +18,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define SHARED_FILE 3   /* The only real descriptor that a guest keeps. */
+#define CODE_BYTES (GUEST_PAGE_AT - GUEST_HIDDEN_AT)
 #define LISTENER_FILE 0 /* The lowest free descriptor, when the filter is installed. */
-#define PATH_BYTES 40
 
 #ifndef SECCOMP_IOCTL_NOTIF_SET_FLAGS /* Linux 6.6 */
 #define SECCOMP_IOCTL_NOTIF_SET_FLAGS SECCOMP_IOW(4, __u64)
@@ -31,6 +28,9 @@
 #ifndef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV /* Linux 5.19 */
 #define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1UL << 5)
 #endif
+#ifndef MFD_EXEC /* Linux 6.3 */
+#define MFD_EXEC 0x10U
+#endif
 
 /* Until an old kernel or a container turns out to refuse notifications. */
 static bool notifies = true;
@@ -38,16 +38,36 @@ static bool notifies = true;
 /* syscall; mov %rax, %rdi; mov $39 (getpid), %eax; syscall. The filter lets the first call pass. */
 static const uint8_t stub[] = {0x0f, 0x05, 0x48, 0x89, 0xc7, 0xb8, 39, 0, 0, 0, 0x0f, 0x05};
 
+/* The shared file is also a program, which begins at the stub's second call. */
+static const struct {
+    Elf64_Ehdr header;
+    Elf64_Phdr segments[2];
+} blank = {{.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
+            .e_type = ET_EXEC,
+            .e_machine = EM_X86_64,
+            .e_version = EV_CURRENT,
+            .e_entry = GUEST_STUB_AT + 2,
+            .e_phoff = sizeof(Elf64_Ehdr),
+            .e_ehsize = sizeof(Elf64_Ehdr),
+            .e_phentsize = sizeof(Elf64_Phdr),
+            .e_phnum = 2},
+           {{PT_LOAD, PF_R | PF_X, .p_vaddr = GUEST_HIDDEN_AT, .p_filesz = CODE_BYTES,
+             .p_memsz = CODE_BYTES, .p_align = PAGE_SIZE},
+            {PT_GNU_STACK, PF_R | PF_W}}};
+
 bool guest_shared_open(struct guest_shared *shared)
 {
-    *shared = (struct guest_shared){.file = memfd_create("fallacy", MFD_CLOEXEC)};
-    if (shared->file < 0 || ftruncate(shared->file, GUEST_SHARED_BYTES) != 0 ||
-        pwrite(shared->file, guest_vdso, guest_vdso_bytes, 0) < 0 ||
-        pwrite(shared->file, stub, sizeof stub, GUEST_STUB_AT - GUEST_VDSO_AT) < 0) {
+    const int file = memfd_create("fallacy", MFD_CLOEXEC | MFD_EXEC);
+    *shared =
+        (struct guest_shared){.file = file >= 0 ? file : memfd_create("fallacy", MFD_CLOEXEC)};
+    if (shared->file < 0 || ftruncate(shared->file, CODE_BYTES + GUEST_PAGE_BYTES) != 0 ||
+        pwrite(shared->file, &blank, sizeof blank, 0) < 0 ||
+        pwrite(shared->file, stub, sizeof stub, GUEST_STUB_AT - GUEST_HIDDEN_AT) < 0 ||
+        pwrite(shared->file, guest_vdso, guest_vdso_bytes, GUEST_VDSO_AT - GUEST_HIDDEN_AT) < 0) {
         return false;
     }
     void *page = mmap(NULL, sizeof *shared->page, PROT_READ | PROT_WRITE, MAP_SHARED, shared->file,
-                      GUEST_PAGE_AT - GUEST_VDSO_AT);
+                      CODE_BYTES);
     shared->page = page == MAP_FAILED ? NULL : page;
     return shared->page != NULL;
 }
@@ -72,6 +92,14 @@ void guest_shared_close(struct guest_shared *shared)
 #define ALLOW_CALL(number) UNLESS_EQUAL_SKIP(number, 1), ALLOW
 #define TRACE BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
 #define TRACE_CALL(number) UNLESS_EQUAL_SKIP(number, 1), TRACE
+/* A container's own filter answers the calls that it forbids, unless ours traps them: only a trap
+ * takes precedence. They are those of Docker's default profile, for a process without capabilities.
+ */
+#define TRAP BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP)
+#define TRAP_CALL(number) UNLESS_EQUAL_SKIP(number, 1), TRAP
+#define TRAP_CALLS(first, last)                                                                    \
+    BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, first, 0, 2),                                              \
+        BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, last, 1, 0), TRAP
 
 static bool install_filter(void)
 {
@@ -90,14 +118,42 @@ static bool install_filter(void)
         ALLOW_CALL(SYS_mprotect),
         ALLOW_CALL(SYS_munmap),
         ALLOW_CALL(SYS_mremap),
-        ALLOW_CALL(SYS_brk),
         ALLOW_CALL(SYS_sigaltstack),
         ALLOW_CALL(SYS_arch_prctl),
         TRACE_CALL(SYS_getpid), /* The stub's second call. */
+        TRACE_CALL(SYS_brk),
         TRACE_CALL(SYS_execve),
+        TRACE_CALL(SYS_execveat),
         TRACE_CALL(SYS_exit_group),
         TRACE_CALL(SYS_rt_sigaction),
         TRACE_CALL(SYS_rt_sigprocmask),
+        TRAP_CALL(SYS_syslog),
+        TRAP_CALLS(SYS_uselib, SYS_ustat),
+        TRAP_CALL(SYS_sysfs),
+        TRAP_CALL(SYS_vhangup),
+        TRAP_CALLS(SYS_pivot_root, SYS__sysctl),
+        TRAP_CALL(SYS_chroot),
+        TRAP_CALLS(SYS_acct, SYS_security),
+        TRAP_CALL(SYS_lookup_dcookie),
+        TRAP_CALL(SYS_clock_settime),
+        TRAP_CALLS(SYS_vserver, SYS_get_mempolicy),
+        TRAP_CALL(SYS_kexec_load),
+        TRAP_CALLS(SYS_add_key, SYS_keyctl),
+        TRAP_CALL(SYS_migrate_pages),
+        TRAP_CALL(SYS_unshare),
+        TRAP_CALL(SYS_move_pages),
+        TRAP_CALL(SYS_perf_event_open),
+        TRAP_CALL(SYS_fanotify_init),
+        TRAP_CALL(SYS_open_by_handle_at),
+        TRAP_CALL(SYS_setns),
+        TRAP_CALLS(SYS_kcmp, SYS_finit_module),
+        TRAP_CALLS(SYS_kexec_file_load, SYS_bpf),
+        TRAP_CALL(SYS_userfaultfd),
+        TRAP_CALLS(SYS_io_uring_setup, SYS_fspick),
+        TRAP_CALL(SYS_clone3),
+        TRAP_CALL(SYS_pidfd_getfd),
+        TRAP_CALL(SYS_process_madvise),
+        TRAP_CALLS(SYS_mount_setattr, UINT32_MAX), /* Older profiles lack the newest calls. */
         UNLESS_EQUAL_SKIP(SYS_mmap, 4),
         LOAD(args[3]),
         BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_ANONYMOUS, 0, 1),
@@ -116,13 +172,13 @@ static bool install_filter(void)
 
 static void close_all_but_shared(int shared)
 {
-    (void)dup2(shared, SHARED_FILE);
-    (void)fcntl(SHARED_FILE, F_SETFD, 0);
-    for (int file = 0; file < SHARED_FILE; file++) {
+    (void)dup2(shared, GUEST_SHARED_FILE);
+    (void)fcntl(GUEST_SHARED_FILE, F_SETFD, 0);
+    for (int file = 0; file < GUEST_SHARED_FILE; file++) {
         (void)close(file);
     }
-    if (syscall(SYS_close_range, SHARED_FILE + 1, ~0U, 0) != 0) {
-        for (int file = SHARED_FILE + 1; file < 1024; file++) {
+    if (syscall(SYS_close_range, GUEST_SHARED_FILE + 1, ~0U, 0) != 0) {
+        for (int file = GUEST_SHARED_FILE + 1; file < 1024; file++) {
             (void)close(file);
         }
     }
@@ -140,7 +196,8 @@ static void reset_signals(void)
 enum refusal {
     REFUSED_NOTHING,
     REFUSED_PTRACE,
-    REFUSED_PERSONALITY,
+    REFUSED_ADDRESSES,
+    REFUSED_BLANK,
     REFUSED_FILTER,
     REFUSED_FORK,
     REFUSED_MEMORY,
@@ -160,13 +217,10 @@ static _Noreturn void become_guest(pid_t supervisor, int shared, char *const *ar
     }
     close_all_but_shared(shared);
     reset_signals();
-    /* The stack's limit decides where libraries are mapped. */
+    /* The stack's limit decides how many arguments a program may get. */
     (void)setrlimit(RLIMIT_STACK, &(struct rlimit){8 << 20, 8 << 20});
     (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
     (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){64, 64});
-    if (guest_cures(CURE_ADDRESSES) && personality(ADDR_NO_RANDOMIZE) < 0) {
-        _exit(REFUSED_PERSONALITY);
-    }
     if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) {
         _exit(REFUSED_PTRACE);
     }
@@ -175,16 +229,11 @@ static _Noreturn void become_guest(pid_t supervisor, int shared, char *const *ar
     if (!install_filter()) {
         _exit(REFUSED_FILTER);
     }
-    (void)execve(arguments[0], arguments, environment);
-    _exit(REFUSED_FILTER);
+    (void)syscall(SYS_execveat, GUEST_SHARED_FILE, "", arguments, environment, AT_EMPTY_PATH);
+    _exit(REFUSED_BLANK);
 }
 
 /* ---- In the supervisor --------------------------------------------------------------------- */
-
-static bool is_exec(int status)
-{
-    return status >> 8 == (SIGTRAP | PTRACE_EVENT_EXEC << 8);
-}
 
 /* The child stands at its execve, which will close its own copy. */
 static int take_listener(pid_t child)
@@ -196,11 +245,10 @@ static int take_listener(pid_t child)
     return listener;
 }
 
-/* Fork, and follow the child until it has executed the shell. */
-static enum refusal fork_shell(struct guest *guest, int shared, const char *command,
+/* Fork, and follow the child until it has executed the blank program. */
+static enum refusal fork_guest(struct guest *guest, int shared, const char *const *arguments,
                                const char *const *environment)
 {
-    const char *const arguments[] = {"/bin/sh", "-c", command, NULL};
     const pid_t supervisor = getpid();
     const pid_t child = fork();
     if (child == 0) {
@@ -217,7 +265,7 @@ static enum refusal fork_shell(struct guest *guest, int shared, const char *comm
         if (!WIFSTOPPED(status)) {
             return WIFEXITED(status) ? (enum refusal)WEXITSTATUS(status) : REFUSED_PTRACE;
         }
-        if (is_exec(status)) {
+        if (status >> 16 == PTRACE_EVENT_EXEC) {
             return REFUSED_NOTHING;
         }
         if (notifies && guest->listener < 0 && status >> 16 == PTRACE_EVENT_SECCOMP) {
@@ -235,10 +283,10 @@ static enum refusal fork_shell(struct guest *guest, int shared, const char *comm
     return child < 0 ? REFUSED_FORK : REFUSED_PTRACE;
 }
 
-static enum refusal start_shell(struct guest *guest, int shared, const char *command,
+static enum refusal start_guest(struct guest *guest, int shared, const char *const *arguments,
                                 const char *const *environment)
 {
-    const enum refusal refusal = fork_shell(guest, shared, command, environment);
+    const enum refusal refusal = fork_guest(guest, shared, arguments, environment);
     if (refusal != REFUSED_NOTHING) {
         (void)close(guest->listener);
     }
@@ -246,7 +294,7 @@ static enum refusal start_shell(struct guest *guest, int shared, const char *com
         return refusal;
     }
     notifies = false;
-    return fork_shell(guest, shared, command, environment);
+    return fork_guest(guest, shared, arguments, environment);
 }
 
 /* Some containers allow ptrace, but not the calls that copy a guest's memory. */
@@ -258,6 +306,24 @@ static bool reaches_memory(struct guest *guest)
            guest_write(guest, guest->registers.rsp, &word, sizeof word);
 }
 
+static enum refusal launch(struct guest *guest, const struct guest_shared *shared,
+                           const char *const *arguments, const char *const *environment)
+{
+    guest_unshare_traps();
+    enum refusal refusal = start_guest(guest, shared->file, arguments, environment);
+    if (refusal != REFUSED_NOTHING) {
+        return refusal;
+    }
+    refusal = !reaches_memory(guest)        ? REFUSED_MEMORY
+              : !guest_arrange_space(guest) ? REFUSED_ADDRESSES
+                                            : REFUSED_NOTHING;
+    if (refusal != REFUSED_NOTHING) {
+        guest_kill(guest);
+        (void)close(guest->listener);
+    }
+    return refusal;
+}
+
 const char *guest_unavailable(void)
 {
     static const char *const reasons[] = {
@@ -267,133 +333,41 @@ const char *guest_unavailable(void)
         [REFUSED_FORK] = "this system refused to create another process; see `ulimit -u`",
         [REFUSED_MEMORY] = "this system does not allow process_vm_readv and process_vm_writev; a "
                            "container needs --cap-add=SYS_PTRACE",
-        [REFUSED_PERSONALITY] = "this system does not allow turning off address randomisation; a "
-                                "container needs --security-opt seccomp=unconfined",
-        [REFUSED_FILTER] = "this system does not allow seccomp filters, or has no /bin/sh",
+        [REFUSED_ADDRESSES] = "this system does not let a process reserve its addresses; "
+                              "`ulimit -v` must be unlimited, and vm.legacy_va_layout 0",
+        [REFUSED_BLANK] =
+            "this system does not allow programs in memory files; see vm.memfd_noexec",
+        [REFUSED_FILTER] = "this system does not allow seccomp filters",
         [REFUSED_PROC] = "this system has no /proc",
     };
     static int refusal = -1;
     if (refusal < 0) {
         struct guest guest;
-        refusal = (int)start_shell(&guest, STDERR_FILENO, "", (const char *const[]){NULL});
+        struct guest_shared shared;
+        refusal = guest_shared_open(&shared)
+                      ? (int)launch(&guest, &shared, (const char *const[]){"fallacy", NULL},
+                                    (const char *const[]){NULL})
+                      : REFUSED_BLANK;
         if (refusal == REFUSED_NOTHING) {
-            refusal = reaches_memory(&guest) ? REFUSED_NOTHING : REFUSED_MEMORY;
             guest_kill(&guest);
             (void)close(guest.listener);
         }
+        guest_shared_close(&shared);
     }
     return reasons[refusal <= REFUSED_PROC ? refusal : REFUSED_PTRACE];
 }
 
-/* A new program has no stub yet, so its first instructions are replaced for a moment. */
-static bool map_shared(struct guest *guest)
+bool guest_launch(struct guest *guest, const struct guest_shared *shared,
+                  const char *const *arguments, const char *const *environment)
 {
-    /* xchg %eax, %ebx; syscall; jmp *%rbp. It is needed because execve has yet to set rax. */
-    const uint64_t code = 0xe5ff050f93;
-    struct user_regs_struct registers = guest->registers;
-    const long original = ptrace(PTRACE_PEEKTEXT, guest->id, registers.rip, NULL);
-    (void)ptrace(PTRACE_POKETEXT, guest->id, registers.rip, code);
-    registers.rbx = SYS_mmap;
-    registers.rbp = GUEST_STUB_AT + 2;
-    registers.rdi = GUEST_VDSO_AT;
-    registers.rsi = GUEST_SHARED_BYTES;
-    registers.rdx = PROT_READ | PROT_EXEC;
-    registers.r10 = MAP_SHARED | MAP_FIXED;
-    registers.r8 = SHARED_FILE;
-    registers.r9 = 0;
-    (void)ptrace(PTRACE_SETREGS, guest->id, NULL, &registers);
-    for (int stop = 0; stop < 2; stop++) { /* At mmap, and at the stub's second call. */
-        if (guest_next_trap(guest) < 0) {
-            return false;
-        }
-    }
-    (void)ptrace(PTRACE_POKETEXT, guest->id, guest->registers.rip, original);
-    const uint64_t size_bytes = GUEST_VDSO_AT + GUEST_SHARED_BYTES - GUEST_PAGE_AT;
-    return guest_call(guest, SYS_mprotect,
-                      (uint64_t[6]){GUEST_PAGE_AT, size_bytes, PROT_READ | PROT_WRITE}) == 0;
-}
-
-/* The kernel has left facts of the real machine on the stack, after the environment. */
-static void rewrite_auxiliary_vector(const struct guest *guest, const uint8_t random[16])
-{
-    uint64_t at = guest->registers.rsp;
-    uint64_t entry[2] = {0, 0};
-    (void)guest_read(guest, at, entry, 8);
-    for (at += 8 * (entry[0] + 2); guest_read(guest, at, entry, 8) && entry[0] != 0; at += 8) {
-    }
-    for (at += 8; guest_read(guest, at, entry, 16) && entry[0] != AT_NULL; at += 16) {
-        if (entry[0] == AT_SYSINFO_EHDR && guest_cures(CURE_VDSO)) {
-            (void)guest_write(guest, at + 8, &(uint64_t){GUEST_VDSO_AT}, 8);
-        } else if (entry[0] >= AT_UID && entry[0] <= AT_EGID) {
-            (void)guest_write(guest, at + 8, &(uint64_t){GUEST_USER}, 8);
-        } else if (entry[0] == AT_RANDOM && guest_cures(CURE_AT_RANDOM)) {
-            (void)guest_write(guest, entry[1], random, 16);
-        } else if (entry[0] == AT_EXECFN) {
-            char name[PATH_BYTES] = "";
-            if (guest_read_text(guest, entry[1], name, sizeof name) == 0 &&
-                strlen(name) == PATH_BYTES - 1) {
-                (void)guest_write(guest, entry[1], (char[PATH_BYTES]){"/proc/self/exe"},
-                                  PATH_BYTES);
-            }
-        }
-    }
-}
-
-static bool prepare_program(struct guest *guest, const uint8_t random[16])
-{
-    (void)ptrace(PTRACE_GETREGS, guest->id, NULL, &guest->registers);
-    if (!map_shared(guest)) {
-        return false;
-    }
-    if (guest_cures(CURE_CPUID)) { /* Not every cpu can trap it. */
-        (void)guest_call(guest, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, 0});
-    }
-    rewrite_auxiliary_vector(guest, random);
-    guest_return(guest, 0);
-    return true;
-}
-
-bool guest_launch(struct guest *guest, const struct guest_shared *shared, const char *command,
-                  const char *const *environment, const uint8_t random[16])
-{
-    guest_unshare_traps();
-    if (start_shell(guest, shared->file, command, environment) != REFUSED_NOTHING) {
-        return false;
-    }
-    if (!prepare_program(guest, random)) {
-        guest_kill(guest);
-        (void)close(guest->listener);
-        return false;
-    }
-    return true;
-}
-
-/* The path under which a guest finds a descriptor of the supervisor. It is padded with slashes,
- * because its length changes the addresses on a new program's stack. */
-static uint64_t name_file(const struct guest_shared *shared, int file)
-{
-    char name[PATH_BYTES];
-    const int length = snprintf(name, sizeof name, "proc/%d/fd/%d", (int)getpid(), file);
-    memset(shared->page->path, '/', PATH_BYTES);
-    memcpy(shared->page->path + PATH_BYTES - 1 - length, name, (size_t)length + 1);
-    return GUEST_PAGE_AT + offsetof(struct guest_page, path);
-}
-
-long guest_exec(struct guest *guest, const struct guest_shared *shared, int file,
-                uint64_t arguments, uint64_t environment, const uint8_t random[16])
-{
-    const int status = guest_begin_call(
-        guest, SYS_execve, (uint64_t[6]){name_file(shared, file), arguments, environment});
-    if (status < 0) {
-        return -ESRCH;
-    }
-    if (!is_exec(status)) {
-        return ptrace(PTRACE_PEEKUSER, guest->id, offsetof(struct user_regs_struct, rdi), NULL);
-    }
-    return prepare_program(guest, random) ? 0 : -ESRCH;
+    return launch(guest, shared, arguments, environment) == REFUSED_NOTHING;
 }
 
 long guest_open(struct guest *guest, const struct guest_shared *shared, int file, int flags)
 {
-    return guest_call(guest, SYS_open, (uint64_t[6]){name_file(shared, file), (uint64_t)flags});
+    (void)snprintf(shared->page->path, sizeof shared->page->path, "/proc/%d/fd/%d", (int)getpid(),
+                   file);
+    return guest_call(
+        guest, SYS_open,
+        (uint64_t[6]){GUEST_PAGE_AT + offsetof(struct guest_page, path), (uint64_t)flags});
 }

@@ -11,7 +11,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TICK_NS 200000000
+#define BEAT_NS 10000000
+#define TICK_BEATS 20
+#define TICK_NS (BEAT_NS * TICK_BEATS)
+#define HURRIED_NS 250000
+#define HURRIED_BEATS 8
 #define TICK_SIGNAL (SIGRTMIN + 1)
 
 static struct {
@@ -22,11 +26,27 @@ static struct {
     uint64_t looked_at;                   /* The tick at which `idle` was read. */
     unsigned long long idle[CPU_SETSIZE]; /* Of each core, in hundredths of a second. */
 } watch;
-static volatile sig_atomic_t ticks;
+static volatile sig_atomic_t beats;
+static volatile sig_atomic_t hurried_beats;
+
+static void set_next_beat(long ns)
+{
+    (void)timer_settime(watch.timer, 0, &(struct itimerspec){{0, BEAT_NS}, {0, ns}}, NULL);
+}
+
+void guest_watch_hurry(void)
+{
+    hurried_beats = HURRIED_BEATS;
+    set_next_beat(HURRIED_NS);
+}
 
 static void on_tick(int number)
 {
-    ticks++;
+    beats++;
+    if (hurried_beats > 0) {
+        hurried_beats--;
+        set_next_beat(HURRIED_NS);
+    }
     guest_end_wait();
 }
 
@@ -109,7 +129,7 @@ void guest_watch_open(void)
     (void)sigaction(TICK_SIGNAL, &(struct sigaction){.sa_handler = on_tick}, NULL);
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = TICK_SIGNAL};
     (void)timer_create(CLOCK_MONOTONIC, &event, &watch.timer);
-    (void)timer_settime(watch.timer, 0, &(struct itimerspec){{0, TICK_NS}, {0, TICK_NS}}, NULL);
+    set_next_beat(BEAT_NS);
 }
 
 void guest_watch_close(void)
@@ -139,7 +159,12 @@ void guest_watch_end(void)
 
 uint64_t guest_ticks(void)
 {
-    return (uint64_t)ticks;
+    return guest_beats() / TICK_BEATS;
+}
+
+uint64_t guest_beats(void)
+{
+    return (uint64_t)beats;
 }
 
 int guest_core(void)

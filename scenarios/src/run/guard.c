@@ -62,7 +62,8 @@ static void on_watch(int number)
 {
     struct sim_world *world = running;
     const uint64_t step = world ? sim_world_steps(world) : 0;
-    if (world && step == watched_step && sim_world_current_node(world) != SIM_NOBODY) {
+    if (world && step == watched_step && !sim_world_is_in_program(world) &&
+        sim_world_current_node(world) != SIM_NOBODY) {
         running = NULL;
         siglongjmp(jump_out, number);
     }

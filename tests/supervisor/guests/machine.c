@@ -36,7 +36,7 @@ static void chance(void)
     unsigned long long value = 0;
     struct timespec now;
     struct stat status;
-    (void)printf("addresses %p\n", (void *)&value);
+    (void)printf("addresses %p %p %p\n", (void *)&value, sbrk(0), (void *)stdout);
     (void)printf("rdtsc %llu\n", __rdtsc());
     (void)printf("cpuid %llu\n", hardware_random());
     (void)clock_gettime(CLOCK_REALTIME, &now);
