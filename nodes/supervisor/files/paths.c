@@ -12,7 +12,7 @@ long path_walk(struct thread *t, int folder, const char *path, bool follow, stru
                                                               : NULL;
     char shown[PATH_MAX];
     (void)snprintf(shown, sizeof shown, "%s", path);
-    proc_refresh(t, shown);
+
     t->machine->disk->caller = t;
     const long error = from   ? disk_walk(t->machine->disk, from, shown, follow, place)
                        : file ? -ENOTDIR
@@ -88,10 +88,6 @@ static long on_open(struct thread *t)
         return -EOPNOTSUPP;
     }
     long error = guest_read_text(&t->guest, at.path, path, sizeof path);
-    struct file *same = error ? NULL : descriptor_file(t->process, proc_descriptor(path));
-    if (same && !same->inode) {
-        return descriptor_add(t, same, 0, flags & O_CLOEXEC);
-    }
     error =
         error ? error : path_walk(t, at.folder, path, !exclusive && !(flags & O_NOFOLLOW), &place);
     if (error == 0 && (exclusive || !place.inode)) {

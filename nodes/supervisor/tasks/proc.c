@@ -1,166 +1,320 @@
-/* The files that describe the machine: /proc, /sys, /dev and some in /etc. They hide the real ones.
- */
-#include "nodes/supervisor/kernel.h"
+/* Serves the tables of proc.h. An inode is made when a program looks for it, and its path alone
+ * says what it shows. */
+#include "nodes/supervisor/tasks/proc.h"
 
-#include <inttypes.h>
-#include <stdarg.h>
+#define DIGITS_MAX 9
+#define WRITE_BYTES_MAX 64
 
-__attribute__((format(printf, 3, 4))) static void place_text(struct machine *m, const char *path,
-                                                             const char *format, ...)
+static const struct generator folders, links, texts;
+
+static const struct proc_row *next_row(const struct proc_row *row)
 {
+    const bool of_process = strncmp(row->path, "/proc/N/", strlen("/proc/N/")) == 0;
+    return row[1].path ? row + 1 : of_process ? proc_machine_rows : NULL;
+}
+
+/* The rest of the row's path, if it lies at or below the pattern. */
+static const char *rest_of(const struct proc_row *row, const char *pattern)
+{
+    const size_t length = strlen(pattern);
+    const char *rest = strncmp(row->path, pattern, length) == 0 ? row->path + length : NULL;
+    return rest && (!*rest || *rest == '/') ? rest : NULL;
+}
+
+/* The pattern has just got an 'N'. False: nothing has that number. */
+static bool take_number(struct subject *s, int number)
+{
+    struct thread *named = thread_find(s->machine, number);
+    if (strcmp(s->pattern, "/proc/N") == 0) {
+        s->process = named ? named->process : process_find(s->machine, number);
+        s->thread = named || !s->process ? named : s->process->first;
+        return s->process;
+    }
+    if (s->process && strcmp(s->pattern, "/proc/N/task/N") == 0) {
+        s->pattern[strlen("/proc/N")] = '\0';
+        s->thread = named ? named : s->process->first;
+        s->names_thread = true;
+        return named ? named->process == s->process : number == s->process->id;
+    }
+    s->number = number;
+    return s->process ? descriptor_file(s->process, number) != NULL
+                      : (uint32_t)number < s->machine->cpus;
+}
+
+/* Go down by one name. False: Linux would not have it either. */
+static bool descend(struct subject *s, const char *name)
+{
+    const size_t used = strlen(s->pattern);
+    const char *prefix = strncmp(name, "cpu", strlen("cpu")) == 0 ? "cpu" : "";
+    const char *digits = name + strlen(prefix);
+    const size_t count = strspn(digits, "0123456789");
+    const bool numbered =
+        count > 0 && count <= DIGITS_MAX && !digits[count] && (*digits != '0' || count == 1);
+    if (strchr(name, 'N') || (s->names_thread && strcmp(name, "task") == 0) ||
+        used + strlen(name) + 1 >= sizeof s->pattern) {
+        return false;
+    }
+    (void)snprintf(s->pattern + used, sizeof s->pattern - used, numbered ? "/%sN" : "/%s",
+                   numbered ? prefix : name);
+    return !numbered || take_number(s, (int)strtol(digits, NULL, 10));
+}
+
+static bool find_row(struct subject *s)
+{
+    for (s->row = proc_process_rows; s->row; s->row = next_row(s->row)) {
+        const char *rest = rest_of(s->row, s->pattern);
+        if (rest) {
+            s->is_folder = *rest;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False: its subject is gone. */
+static bool resolve(struct thread *t, const struct inode *inode, struct subject *s)
+{
+    char path[PATH_MAX];
+    disk_path(inode, path);
+    *s = (struct subject){.machine = t->machine, .caller = t};
+    for (char *rest = path + 1; rest;) {
+        if (!descend(s, strsep(&rest, "/"))) {
+            return false;
+        }
+    }
+    return find_row(s);
+}
+
+/* Replace `*text` by the content, and return its size. */
+static size_t generate(const struct subject *s, char **text)
+{
+    size_t size_bytes;
+    free(*text);
+    FILE *out = open_memstream(text, &size_bytes);
+    assert(out);
+    if (s->row->print) {
+        s->row->print(out, s);
+    } else if (s->row->text) {
+        say(out, "%s%s", s->row->text, s->row->is_link ? "" : "\n");
+    }
+    (void)fclose(out);
+    return size_bytes;
+}
+
+/* ---- Folders and links ----------------------------------------------------------------------- */
+
+static void remove_entry(struct disk *disk, struct inode *folder, const char *name)
+{
+    struct inode *old = folder ? disk_child(disk, folder, name) : NULL;
+    if (old) {
+        disk_clear(disk, old);
+        disk_set_entry(disk, folder, name, NULL);
+    }
+}
+
+static void update_entry(struct subject s, struct inode *folder, const char *name)
+{
+    struct disk *disk = s.machine->disk;
+    const bool is_possible = descend(&s, name);
+    if (!is_possible || !find_row(&s) || (!s.is_folder && s.row->jump && !s.thread)) {
+        if (is_possible && !s.row) {
+            call_uses(s.caller, "%s", s.pattern);
+        }
+        remove_entry(disk, folder, name);
+        return;
+    }
+    struct inode *inode = disk_child(disk, folder, name);
+    if (!inode) {
+        inode = disk_new_inode(disk, s.is_folder      ? S_IFDIR | 0555
+                                     : s.row->is_link ? S_IFLNK | 0777
+                                                      : S_IFREG | (s.row->write ? 0644 : 0444));
+        inode->generator = s.is_folder ? &folders : s.row->is_link ? &links : &texts;
+        inode->target = S_ISLNK(inode->mode) ? disk_copy_text("") : NULL;
+        disk_set_entry(disk, folder, name, inode);
+    }
+    inode->user = s.process ? s.process->user.id : 0;
+    inode->group = s.process ? s.process->user.group : 0;
+}
+
+static void update_number(const struct subject *s, struct inode *folder, const char *prefix,
+                          int number)
+{
+    char name[NAME_MAX];
+    (void)snprintf(name, sizeof name, "%.8s%d", prefix, number);
+    update_entry(*s, folder, name);
+}
+
+static void list_numbers(const struct subject *s, struct inode *folder, const char *prefix)
+{
+    const struct machine *m = s->machine;
+    if (folder == m->tasks.proc) {
+        for (uint32_t i = 0; i < m->thread_count;
+             i++) { /* Threads can be found, but are not listed. */
+            char name[NAME_MAX];
+            (void)snprintf(name, sizeof name, "%d", m->threads[i]->id);
+            if (m->threads[i]->id != m->threads[i]->process->id) {
+                remove_entry(m->disk, folder, name);
+            }
+        }
+        for (const struct process *each = m->processes; each; each = each->next) {
+            update_number(s, folder, prefix, each->id);
+        }
+    } else if (strcmp(folder->name, "task") == 0) {
+        for (uint32_t i = 0; i < m->thread_count; i++) {
+            update_number(s, folder, prefix, m->threads[i]->id);
+        }
+    } else {
+        for (uint32_t i = 0; i < (s->process ? s->process->descriptor_count : m->cpus); i++) {
+            update_number(s, folder, prefix, (int)i);
+        }
+    }
+}
+
+static void list_folder(const struct subject *s, struct inode *folder)
+{
+    bool has_numbers = false;
+    for (const struct proc_row *row = s->row; row; row = next_row(row)) {
+        const char *rest = rest_of(row, s->pattern);
+        char name[NAME_MAX];
+        if (!rest) {
+            continue;
+        }
+        (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(rest + 1, "/"), rest + 1);
+        char *number = strchr(name, 'N');
+        if (!number) {
+            update_entry(*s, folder, name);
+        } else if (!has_numbers) {
+            *number = '\0';
+            list_numbers(s, folder, name);
+            has_numbers = true;
+        }
+    }
+}
+
+static void refresh_folder(struct thread *t, struct inode *folder, const char *name)
+{
+    struct subject s;
+    if (!resolve(t, folder, &s) || !s.is_folder) {
+        disk_clear(t->machine->disk, folder);
+    } else if (!name) {
+        list_folder(&s, folder);
+    } else if (name[0] != '.') {
+        update_entry(s, folder, name);
+    }
+}
+
+static void refresh_link(struct thread *t, struct inode *link, const char *name)
+{
+    struct subject s;
+    link->jump = NULL;
+    if (resolve(t, link, &s) && (s.thread || !s.process)) {
+        link->jump = s.row->jump ? s.row->jump(&s) : NULL;
+        (void)generate(&s, &link->target);
+    }
+}
+
+void proc_forget(struct machine *m, const struct process *process, int id)
+{
+    char name[NAME_MAX];
+    (void)snprintf(name, sizeof name, "%d", process->id);
+    struct inode *own = disk_child(m->disk, m->tasks.proc, name);
+    (void)snprintf(name, sizeof name, "%d", id);
+    remove_entry(m->disk, own ? disk_child(m->disk, own, "task") : NULL, name);
+    remove_entry(m->disk, m->tasks.proc, name);
+}
+
+int proc_folder_id(const struct machine *m, const struct inode *inode)
+{
+    return inode->parent == m->tasks.proc ? (int)strtol(inode->name, NULL, 10) : 0;
+}
+
+/* ---- Open files: each read from the beginning makes the text anew ---------------------------- */
+
+struct text_file {
+    struct file file;
     char *text;
-    va_list arguments;
-    va_start(arguments, format);
-    const int length = vasprintf(&text, format, arguments);
-    va_end(arguments);
-    assert(length >= 0);
-    disk_place(m->disk, path, disk_text_inode(m->disk, text, (size_t)length));
-    free(text);
-}
+    size_t size_bytes;
+};
 
-static void place_link(struct machine *m, const char *path, const char *target)
+static long read_text(struct thread *t, struct file *file, struct transfer *transfer)
 {
-    struct inode *link = disk_new_inode(m->disk, S_IFLNK | 0777);
-    link->target = disk_copy_text(target);
-    disk_place(m->disk, path, link);
-}
-
-static void place_device(struct machine *m, const char *path, uint32_t number)
-{
-    struct inode *device = disk_new_inode(m->disk, S_IFCHR | 0666);
-    device->device = number;
-    disk_place(m->disk, path, device);
-}
-
-static void place_hosts(struct machine *m)
-{
-    struct bytes hosts = {0};
-    for (uint32_t node = 0; node < sim_server_count(m->env); node++) {
-        char address[16];
-        char line[128];
-        network_address_text(node, address);
-        const int length =
-            snprintf(line, sizeof line, "%s %s\n", address, sim_node_name(m->env, node));
-        bytes_append(&hosts, line, sim_min((size_t)length, sizeof line - 1));
-    }
-    place_text(m, "/etc/hosts", "127.0.0.1 localhost\n%s", hosts.data ? (char *)hosts.data : "");
-    free(hosts.data);
-}
-
-void proc_install(struct machine *m)
-{
-    static const char *const emptied[] = {"/proc", "/sys", "/dev", "/dev/shm", "/run"};
-    for (size_t i = 0; i < sizeof emptied / sizeof *emptied; i++) {
-        disk_place(m->disk, emptied[i], disk_new_inode(m->disk, S_IFDIR | 0755));
-    }
-    place_device(m, "/dev/null", DEVICE_NULL);
-    place_device(m, "/dev/zero", DEVICE_ZERO);
-    place_device(m, "/dev/random", DEVICE_RANDOM);
-    place_device(m, "/dev/urandom", DEVICE_URANDOM);
-    place_hosts(m);
-    place_text(m, "/etc/hostname", "%s\n", sim_node_name(m->env, sim_self(m->env)));
-    place_text(m, "/etc/resolv.conf", "nameserver 127.0.0.1\n");
-    place_text(m, "/etc/nsswitch.conf", "hosts: files\npasswd: files\ngroup: files\n");
-    place_text(m, "/etc/passwd", "node:x:%d:%d::/data:/bin/sh\n", GUEST_USER, GUEST_USER);
-    place_text(m, "/etc/group", "node:x:%d:\n", GUEST_USER);
-    disk_place(m->disk, "/etc/localtime", NULL);
-    disk_place(m->disk, "/etc/timezone", NULL);
-    place_text(m, "/sys/devices/system/cpu/online", "0-%u\n", m->cpus - 1);
-    place_text(m, "/sys/devices/system/cpu/possible", "0-%u\n", m->cpus - 1);
-    place_text(m, "/proc/meminfo",
-               "MemTotal: %" PRIu64 " kB\nMemFree: %" PRIu64 " kB\nMemAvailable: %" PRIu64 " kB\n",
-               m->memory_bytes >> 10, m->memory_bytes >> 11, m->memory_bytes >> 11);
-    place_text(m, "/proc/sys/net/core/somaxconn", "4096\n");
-    place_text(m, "/proc/sys/vm/overcommit_memory", "1\n");
-}
-
-/* ---- /proc/self ------------------------------------------------------------------------------ */
-
-static const char *after(const char *text, const char *beginning)
-{
-    return strncmp(text, beginning, strlen(beginning)) == 0 ? text + strlen(beginning) : NULL;
-}
-
-int proc_descriptor(const char *path)
-{
-    static const char *const streams[] = {"/dev/stdin", "/dev/stdout", "/dev/stderr"};
-    for (int i = 0; i < 3; i++) {
-        if (strcmp(path, streams[i]) == 0) {
-            return i;
+    struct text_file *own = (struct text_file *)file;
+    const uint64_t offset = transfer->offset < 0 ? file->offset : (uint64_t)transfer->offset;
+    struct subject s;
+    if (offset == 0 || !own->text) {
+        if (!resolve(t, file->inode, &s)) {
+            return -ESRCH;
         }
+        own->size_bytes = generate(&s, &own->text);
     }
-    const char *number = after(path, path[0] && path[1] == 'd' ? "/dev/fd/" : "/proc/self/fd/");
-    char *end = NULL;
-    const unsigned long descriptor = number ? strtoul(number, &end, 10) : 0;
-    return number && end != number && !*end && descriptor < DESCRIPTORS_MAX ? (int)descriptor : -1;
+    const long count = offset < own->size_bytes ? transfer_give(t, transfer, own->text + offset,
+                                                                own->size_bytes - offset)
+                                                : 0;
+    file->offset += transfer->offset < 0 && count > 0 ? (uint64_t)count : 0;
+    return count;
 }
 
-/* libc finds the first thread's stack there. Real names of files are left out. */
-static void place_maps(struct thread *t)
+static long write_text(struct thread *t, struct file *file, struct transfer *transfer)
 {
-    char line[PATH_MAX];
-    (void)snprintf(line, sizeof line, "/proc/%d/maps", (int)t->guest.id);
-    FILE *real = fopen(line, "re");
-    struct bytes maps = {0};
-    while (real && fgets(line, sizeof line, real)) {
-        const char *gap = strchr(line, ' ');
-        const char *rest =
-            strstr(line, " [stack]") ? " 00000000 00:00 0 [stack]\n" : " 00000000 00:00 0\n";
-        bytes_append(&maps, line, gap ? (size_t)(gap - line) + 5 : 0);
-        bytes_append(&maps, rest, strlen(rest));
+    struct subject s;
+    const long count = transfer_take(t, transfer, WRITE_BYTES_MAX);
+    if (count < 0 || !resolve(t, file->inode, &s) || !s.thread || !s.row->write) {
+        return count < 0 ? count : -ESRCH;
     }
-    if (real) {
-        (void)fclose(real);
-    }
-    place_text(t->machine, "/proc/self/maps", "%s", maps.data ? (char *)maps.data : "");
-    free(maps.data);
+    t->machine->buffer[count] = '\0';
+    const long error = s.row->write(&s, (char *)t->machine->buffer);
+    return error ? error : (long)transfer->size_bytes;
 }
 
-static void place_descriptors(struct thread *t)
+static void close_text(struct machine *m, struct file *file)
 {
-    struct disk *disk = t->machine->disk;
-    struct place place;
-    struct inode *folder =
-        disk_walk(disk, disk->root, "/proc/self/fd", true, &place) == 0 ? place.inode : NULL;
-    while (folder && folder->entry_count > 0) {
-        disk_set_entry(disk, folder, folder->entries[0].name, NULL);
-    }
-    for (uint32_t i = 0; i < t->process->descriptor_count; i++) {
-        const struct file *file = t->process->descriptors[i].file;
-        char path[32];
-        char target[PATH_MAX] = "/dev/null";
-        if (file && file->inode) {
-            disk_path(file->inode, target);
-        }
-        if (file) {
-            (void)snprintf(path, sizeof path, "/proc/self/fd/%u", i);
-            place_link(t->machine, path, target);
-        }
-    }
+    free(((struct text_file *)file)->text);
+    locks_release(m, file->inode, file);
+    disk_drop(m->disk, file->inode);
 }
 
-void proc_refresh(struct thread *t, char path[PATH_MAX])
+static long open_text(struct thread *t, struct inode *inode, int flags)
 {
-    char text[PATH_MAX];
-    if (!after(path, "/proc/") && !after(path, "/dev/fd")) {
-        return;
+    static const struct file_type type = {
+        .read = read_text, .write = write_text, .close = close_text};
+    struct subject s;
+    if (flags & O_DIRECTORY || !resolve(t, inode, &s)) {
+        return flags & O_DIRECTORY ? -ENOTDIR : -ESRCH;
     }
-    (void)snprintf(text, sizeof text, "/proc/%d/", t->process->id);
-    const char *name = after(path, "/proc/self/");
-    name = name ? name : after(path, path[1] == 'd' ? "/dev/" : text);
-    if (!name) {
-        return;
+    if ((flags & O_ACCMODE) != O_RDONLY && !s.row->write) {
+        call_uses(t, "writing %s", s.pattern);
+        return -EROFS;
     }
-    (void)snprintf(text, sizeof text, "/proc/self/%s", name);
-    memcpy(path, text, strlen(text) + 1);
-    name = path + strlen("/proc/self/");
-    if (after(name, "exe") || after(name, "cwd")) {
-        const bool exe = name[0] == 'e';
-        disk_path(exe ? t->process->executable : t->process->folder, text);
-        place_link(t->machine, exe ? "/proc/self/exe" : "/proc/self/cwd", text);
-    } else if (after(name, "fd")) {
-        place_descriptors(t);
-    } else if (strcmp(name, "maps") == 0) {
-        place_maps(t);
+    struct file *file = file_new(t->machine, &type, sizeof(struct text_file), flags);
+    file->inode = inode;
+    disk_hold(inode);
+    return descriptor_add(t, file, 0, flags & O_CLOEXEC);
+}
+
+/* The key holds a process's id and its descriptor. */
+static long open_nameless(struct thread *t, struct inode *inode, int flags)
+{
+    const struct process *process = process_find(t->machine, (int)(inode->key / DESCRIPTORS_MAX));
+    struct file *file =
+        process ? descriptor_file(process, (int)(inode->key % DESCRIPTORS_MAX)) : NULL;
+    if (flags & O_DIRECTORY) {
+        return -ENOTDIR;
     }
+    return file && !S_ISSOCK(file->type->mode) ? descriptor_add(t, file, 0, flags & O_CLOEXEC)
+                                               : -ENXIO;
+}
+
+static const struct generator folders = {.refresh = refresh_folder};
+static const struct generator links = {.refresh = refresh_link};
+static const struct generator texts = {.open = open_text};
+
+void proc_attach(struct machine *m)
+{
+    static const struct generator nameless = {.open = open_nameless};
+    m->tasks.proc = disk_child(m->disk, m->disk->root, "proc");
+    m->tasks.proc->generator = &folders;
+    disk_child(m->disk, m->disk->root, "sys")->generator = &folders;
+    m->tasks.nameless = disk_new_inode(m->disk, S_IFIFO);
+    m->tasks.nameless->generator = &nameless;
+    disk_hold(m->tasks.nameless);
 }

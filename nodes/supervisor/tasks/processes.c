@@ -1,12 +1,9 @@
-/* The beginning and end of threads and processes. Guests see ids that count from 100. */
+/* Threads and processes, and their ends. Guests see ids that count from 100. */
 #include "nodes/supervisor/kernel.h"
 
-#include <sched.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 
-#define PROCESSES_MAX 128 /* Of a machine. */
-#define THREADS_MAX 2048
+#define CORE_FILTER 0x33 /* The default of Linux. */
 
 struct process *process_new(struct machine *m, uint32_t program)
 {
@@ -14,13 +11,9 @@ struct process *process_new(struct machine *m, uint32_t program)
     process->program = program;
     process->memory = ++m->numbers;
     process->user = m->tasks.user;
-    for (int resource = 0; resource < RLIM_NLIMITS; resource++) {
-        const rlim_t limit = resource == RLIMIT_STACK    ? 8 << 20
-                             : resource == RLIMIT_NOFILE ? DESCRIPTORS_MAX
-                             : resource == RLIMIT_CORE   ? 0
-                                                         : RLIM_INFINITY;
-        process->limits[resource] = (struct rlimit){limit, limit};
-    }
+    process->started_ns = now_ns(m);
+    process->options.core_filter = CORE_FILTER;
+    process_default_limits(process);
     struct process **last = &m->processes;
     while (*last) {
         last = &(*last)->next;
@@ -41,6 +34,12 @@ struct thread *thread_new(struct machine *m, struct process *process, const stru
     if (process->thread_count++ == 0) {
         process->first = t;
         process->id = t->id;
+    }
+    if (!process->session) {  /* It begins a program. */
+        process->session = 1; /* As if a shell with that id had started it as a job. */
+        t->traits.settings.cpus = cpus_of_machine(m);
+        t->traits.settings.slack_ns = TIMER_SLACK_NS;
+        user_begin(t);
     }
     m->threads = disk_resize(m->threads, (m->thread_count + 1) * sizeof(struct thread *));
     m->threads[m->thread_count++] = t;
@@ -66,6 +65,11 @@ struct thread *thread_find(const struct machine *m, int id)
     return NULL;
 }
 
+struct thread *thread_named(struct thread *t, int id)
+{
+    return id ? thread_find(t->machine, id) : t;
+}
+
 /* ---- Ends ---------------------------------------------------------------------------------- */
 
 void process_leave_vfork(struct machine *m, struct process *process)
@@ -73,7 +77,7 @@ void process_leave_vfork(struct machine *m, struct process *process)
     struct thread *parent = process->vfork_parent;
     process->vfork_parent = NULL;
     process->memory = ++m->numbers;
-    if (parent) {
+    if (parent && parent->wait == WAIT_VFORK) {
         call_finish(parent, process->id);
     }
 }
@@ -103,61 +107,95 @@ static void report_end(struct machine *m, const struct process *process)
     notice_add(m, MACHINE_ENDED, process->program, process->status, text);
 }
 
-static siginfo_t child_signal(const struct process *child)
-{
-    siginfo_t info;
-    memset(&info, 0, sizeof info);
-    info.si_signo = SIGCHLD;
-    info.si_code = WIFEXITED(child->status) ? CLD_EXITED : CLD_KILLED;
-    info.si_pid = child->id;
-    info.si_uid = GUEST_USER;
-    info.si_status = WIFEXITED(child->status) ? WEXITSTATUS(child->status) : child->status;
-    return info;
-}
-
 static void kill_threads(struct machine *m, struct process *process)
 {
+    for (uint32_t i = 0; i < m->thread_count; i++) { /* They must not inherit each other's locks. */
+        if (m->threads[i]->process == process) {
+            m->threads[i]->futex_bits = 0;
+        }
+    }
     for (uint32_t i = m->thread_count; i-- > 0;) { /* The first thread is the oldest. */
         struct thread *t = m->threads[i];
         if (t->process == process && (t->wait != WAIT_ENDED || t == process->first)) {
+            t->wait = WAIT_ENDED;
+            futex_abandon(t);
             guest_kill(&t->guest);
             call_release(t);
-            t->wait = WAIT_ENDED;
         }
     }
+    memcpy(process->name, process->first->name, sizeof process->name);
     process->first = NULL;
+}
+
+/* The thread that created the child has ended, and the first of `parent` takes its place. */
+static void adopt(struct machine *m, struct process *child, struct process *parent)
+{
+    const struct process *old = child->parent;
+    child->parent = parent;
+    child->parent_thread_id = parent ? parent->id : 0;
+    for (uint32_t i = 0; i < m->thread_count; i++) {
+        const struct thread *t = m->threads[i];
+        if (t->process == child && t->wait != WAIT_ENDED && t->traits.parent_death_signal) {
+            const siginfo_t info = signal_from(old, t->traits.parent_death_signal, SI_USER);
+            signal_send(m, child, NULL, &info);
+        }
+    }
+}
+
+static struct process *reaper_of(const struct process *process)
+{
+    struct process *reaper = process->parent;
+    while (reaper && !(reaper->is_subreaper && reaper->first)) {
+        reaper = reaper->parent;
+    }
+    return reaper;
+}
+
+static bool is_job_of(const struct process *child, const struct process *parent)
+{
+    return parent && child->session == parent->session && child->group != parent->group;
+}
+
+static void leave_children(struct machine *m, const struct process *process)
+{
+    for (struct process *child = m->processes; child; child = child->next) {
+        if (child->parent != process) {
+            continue;
+        }
+        const bool has_ended = !child->first;
+        child->exit_signal = SIGCHLD;
+        adopt(m, child, reaper_of(process));
+        if (has_ended) {
+            child_notify(m, child, child->status);
+        } else if (is_job_of(child, process)) {
+            group_abandon(m, child->group);
+        }
+    }
 }
 
 void process_end(struct machine *m, struct process *process, int status)
 {
     kill_threads(m, process);
     process->status = status;
+    process->stopped = false;
+    process->descriptor_table = 0;
     for (uint32_t i = 0; i < process->descriptor_count; i++) {
         descriptor_set(m, process, (int)i, NULL, false);
     }
     alarms_forget(m, process);
+    ipc_undo(m, process);
     mappings_release(process);
     disk_drop(m->disk, process->executable);
-    for (struct process *child = m->processes; child; child = child->next) {
-        if (child->parent == process) {
-            child->parent = NULL;
-            child->vfork_parent = NULL;
-        }
-    }
+    terminal_leave(m, process->id);
+    leave_children(m, process);
     process_leave_vfork(m, process);
-    m->changed = true;
     if (m->programs[process->program].process_id == process->id) {
         report_end(m, process);
     }
-    struct process *parent = process->parent;
-    if (parent) {
-        const struct action *action = &parent->actions[SIGCHLD - 1];
-        if (action->handler == (uintptr_t)SIG_IGN || action->flags & SA_NOCLDWAIT) {
-            process->parent = NULL;
-        }
-        const siginfo_t info = child_signal(process);
-        signal_send(m, parent, NULL, &info);
+    if (is_job_of(process, process->parent)) {
+        group_abandon(m, process->group);
     }
+    child_notify(m, process, status);
 }
 
 void processes_sweep(struct machine *m)
@@ -172,6 +210,12 @@ void processes_sweep(struct machine *m)
         m->last = m->last == t ? NULL : m->last;
         m->struck = m->struck == t ? NULL : m->struck;
         m->starved = m->starved == t ? NULL : m->starved;
+        for (struct process *child = m->processes; child; child = child->next) {
+            child->vfork_parent = child->vfork_parent == t ? NULL : child->vfork_parent;
+        }
+        if (t->id != t->process->id) {
+            proc_forget(m, t->process, t->id);
+        }
         free(t->polled);
         free(t->pending.details);
         free(t);
@@ -185,6 +229,7 @@ void processes_sweep(struct machine *m)
         }
         *link = process->next;
         m->process_count--;
+        proc_forget(m, process, process->id);
         free(process->descriptors);
         free(process->pending.details);
         free(process);
@@ -199,130 +244,20 @@ static long on_exit_call(struct thread *t)
         return 0;
     }
     process->thread_count--;
+    t->wait = WAIT_ENDED;
+    futex_abandon(t);
     if (t->clear_id_at && put(t, t->clear_id_at, &(int){0}, sizeof(int)) == 0) {
         (void)futex_wake(t, t->clear_id_at, 1, UINT32_MAX);
     }
     if (t != process->first) {
         guest_exit(&t->guest);
     }
-    return call_wait(t, WAIT_ENDED);
-}
-
-static long on_wait(struct thread *t)
-{
-    const bool by_type = t->call == SYS_waitid;
-    const int type = int_argument(t, 0);
-    const int options = int_argument(t, by_type ? 3 : 2);
-    int id = !by_type ? type : type == P_ALL ? -1 : int_argument(t, 1) * (type == P_PID ? 1 : -1);
-    id = id == 0 ? -t->process->group : id;
-    bool any = false;
-    if (by_type && type > P_PGID) {
-        return -EINVAL;
-    }
     for (struct process *child = t->machine->processes; child; child = child->next) {
-        if (child->parent != t->process || (id != -1 && id != child->id && -id != child->group)) {
-            continue;
-        }
-        any = true;
-        if (!child->first) {
-            const siginfo_t info = child_signal(child);
-            (void)(by_type ? put(t, t->arguments[2], &info, sizeof info)
-                           : put(t, t->arguments[1], &child->status, sizeof child->status));
-            (void)put(t, t->arguments[by_type ? 4 : 3], &(struct rusage){.ru_maxrss = 0},
-                      sizeof(struct rusage));
-            child->parent = options & WNOWAIT ? child->parent : NULL;
-            return by_type ? 0 : child->id;
+        if (child->parent == process && child->parent_thread_id == t->id) {
+            adopt(t->machine, child, process);
         }
     }
-    if (!any || options & WNOHANG) {
-        return !any ? -ECHILD : by_type ? put(t, t->arguments[2], (uint8_t[32]){0}, 32) : 0;
-    }
-    t->restarts = true;
-    return call_wait(t, WAIT_CHANGE);
-}
-
-/* ---- Beginnings ---------------------------------------------------------------------------- */
-
-static struct process *copy_process(struct machine *m, struct process *parent, uint64_t flags)
-{
-    struct process *child = process_new(m, parent->program);
-    child->parent = parent;
-    child->group = parent->group;
-    child->memory = flags & CLONE_VM ? parent->memory : child->memory;
-    child->folder = parent->folder;
-    child->root = parent->root;
-    child->umask = parent->umask;
-    child->executable = parent->executable;
-    disk_hold(child->executable);
-    mappings_copy(child, parent);
-    memcpy(child->actions, parent->actions, sizeof child->actions);
-    for (uint32_t i = parent->descriptor_count; i-- > 0;) {
-        const struct descriptor *descriptor = &parent->descriptors[i];
-        descriptor_set(m, child, (int)i, descriptor->file, descriptor->closes_on_exec);
-    }
-    return child;
-}
-
-void process_begin_program(struct thread *t, struct inode *binary, const char *name)
-{
-    struct process *process = t->process;
-    for (uint32_t i = 0; i < process->descriptor_count; i++) {
-        if (process->descriptors[i].closes_on_exec) {
-            descriptor_set(t->machine, process, (int)i, NULL, false);
-        }
-    }
-    for (struct action *action = process->actions; action < process->actions + SIGNALS; action++) {
-        *action = (struct action){.handler = action->handler == (uintptr_t)SIG_IGN};
-    }
-    disk_hold(binary);
-    disk_drop(t->machine->disk, process->executable);
-    process->executable = binary;
-    (void)snprintf(t->name, sizeof t->name, "%s", basename(name));
-    t->clear_id_at = 0;
-    alarms_forget(t->machine, process);
-    mappings_release(process);
-    process_leave_vfork(t->machine, process);
-}
-
-static long on_clone(struct thread *t)
-{
-    const uint64_t for_kernel = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD |
-                                CLONE_SYSVSEM | CLONE_SETTLS;
-    const uint64_t simulated = CSIGNAL | CLONE_VFORK | CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |
-                               CLONE_CHILD_CLEARTID | CLONE_DETACHED;
-    const uint64_t forks[6] = {t->call == SYS_vfork ? CLONE_VM | CLONE_VFORK : 0};
-    const uint64_t *a = t->call == SYS_clone ? t->arguments : forks;
-    const uint64_t flags = a[0];
-    struct machine *m = t->machine;
-    if (flags & ~(for_kernel | simulated)) {
-        return -EINVAL;
-    }
-    if (m->thread_count >= THREADS_MAX || m->process_count >= PROCESSES_MAX) {
-        const bool threads = m->thread_count >= THREADS_MAX;
-        notice_failure(m, t->process->program, "starts %s without end: it has %d",
-                       threads ? "threads" : "processes", threads ? THREADS_MAX : PROCESSES_MAX);
-        return -EAGAIN;
-    }
-    struct guest guest;
-    const long error = guest_clone(&t->guest, flags & for_kernel, a[1], a[4], &guest);
-    if (error == -EAGAIN || error == -ENOMEM) {
-        notice_failure(m, t->process->program, "could not start a thread or process: %s",
-                       strerror((int)-error));
-    }
-    if (error) {
-        return error;
-    }
-    struct thread *child = thread_new(
-        m, flags & CLONE_THREAD ? t->process : copy_process(m, t->process, flags), &guest);
-    memcpy(child->name, t->name, sizeof child->name);
-    child->clear_id_at = flags & CLONE_CHILD_CLEARTID ? a[3] : 0;
-    (void)put(t, flags & CLONE_PARENT_SETTID ? a[2] : 0, &child->id, sizeof child->id);
-    (void)put(child, flags & CLONE_CHILD_SETTID ? a[3] : 0, &child->id, sizeof child->id);
-    if (flags & CLONE_VFORK && !(flags & CLONE_THREAD)) {
-        child->process->vfork_parent = t;
-        return call_wait(t, WAIT_VFORK);
-    }
-    return child->id;
+    return CALL_WAITS;
 }
 
 /* ---- Ids ----------------------------------------------------------------------------------- */
@@ -343,29 +278,10 @@ static long on_gettid(struct thread *t)
     return t->id;
 }
 
-/* Sessions are not kept apart from groups. */
-static long on_group(struct thread *t)
-{
-    const int id = t->call == SYS_getpgrp || t->call == SYS_setsid ? 0 : int_argument(t, 0);
-    struct process *process = id ? process_find(t->machine, id) : t->process;
-    if (!process) {
-        return -ESRCH;
-    }
-    if (t->call == SYS_setpgid) {
-        process->group = int_argument(t, 1) ? int_argument(t, 1) : process->id;
-        return 0;
-    }
-    process->group = t->call == SYS_setsid ? process->id : process->group;
-    return process->group;
-}
-
 const struct call process_calls[] = {
-    {on_clone, CALLS(SYS_clone, SYS_fork, SYS_vfork)},
     {on_exit_call, CALLS(SYS_exit, SYS_exit_group)},
-    {on_wait, CALLS(SYS_wait4, SYS_waitid)},
     {on_getpid, CALLS(SYS_getpid)},
     {on_getppid, CALLS(SYS_getppid)},
     {on_gettid, CALLS(SYS_gettid, SYS_set_tid_address)},
-    {on_group, CALLS(SYS_getpgrp, SYS_getpgid, SYS_setpgid, SYS_getsid, SYS_setsid)},
     {0},
 };

@@ -2,20 +2,20 @@
  * kernel then builds the handler's frame, so it also knows each handler and each thread's mask. */
 #include "nodes/supervisor/kernel.h"
 
-#include <sys/signalfd.h>
-
-#define BIT(number) (UINT64_C(1) << ((number)-1))
-#define UNBLOCKABLE (BIT(SIGKILL) | BIT(SIGSTOP))
-/* Stopping is not simulated: a scenario pauses a node instead. */
+#define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
 #define HARMLESS                                                                                   \
-    (BIT(SIGCHLD) | BIT(SIGURG) | BIT(SIGWINCH) | BIT(SIGCONT) | BIT(SIGSTOP) | BIT(SIGTSTP) |     \
-     BIT(SIGTTIN) | BIT(SIGTTOU))
+    (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
+#define STOPPING                                                                                   \
+    (SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
+#define FAULTS                                                                                     \
+    (SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGBUS) | SIGNAL_BIT(SIGFPE) | SIGNAL_BIT(SIGILL) |          \
+     SIGNAL_BIT(SIGTRAP) | SIGNAL_BIT(SIGSYS))
 
 static bool is_ignored(const struct process *process, int number)
 {
     const uint64_t handler = process->actions[number - 1].handler;
     return handler == (uintptr_t)SIG_IGN ||
-           (handler == (uintptr_t)SIG_DFL && HARMLESS & BIT(number));
+           (handler == (uintptr_t)SIG_DFL && HARMLESS & SIGNAL_BIT(number));
 }
 
 static bool is_handled(const struct process *process, int number)
@@ -23,16 +23,63 @@ static bool is_handled(const struct process *process, int number)
     return process->actions[number - 1].handler > (uintptr_t)SIG_IGN;
 }
 
-/* Remove the lowest pending signal of a set. False if there is none. */
-static bool take(struct thread *t, uint64_t set, siginfo_t *info)
+/* Remove at most `count` signals of a set, the oldest first. */
+static void dequeue(struct signals *pending, uint64_t set, uint32_t count, siginfo_t *last)
+{
+    uint32_t kept = 0;
+    pending->set = 0;
+    for (uint32_t i = 0; i < pending->count; i++) {
+        const siginfo_t each = pending->details[i];
+        if (count > 0 && set & SIGNAL_BIT(each.si_signo)) {
+            *last = each;
+            count--;
+        } else {
+            pending->set |= SIGNAL_BIT(each.si_signo);
+            pending->details[kept++] = each;
+        }
+    }
+    pending->count = kept;
+}
+
+static void enqueue(struct signals *pending, const siginfo_t *info)
+{
+    for (uint32_t i = 0; info->si_code == SI_TIMER && i < pending->count; i++) {
+        siginfo_t *old = &pending->details[i];
+        if (old->si_code == SI_TIMER && old->si_timerid == info->si_timerid) {
+            old->si_overrun =
+                (int)sim_min((uint64_t)old->si_overrun + (uint64_t)info->si_overrun + 1, INT_MAX);
+            return;
+        }
+    }
+    const bool queues = info->si_signo >= FIRST_QUEUED_SIGNAL || info->si_code == SI_TIMER;
+    if (!(pending->set & SIGNAL_BIT(info->si_signo)) ||
+        (queues && pending->count < QUEUED_SIGNALS_MAX)) {
+        pending->details = disk_resize(pending->details, (pending->count + 1) * sizeof *info);
+        pending->details[pending->count++] = *info;
+        pending->set |= SIGNAL_BIT(info->si_signo);
+    }
+}
+
+bool signal_take(struct thread *t, uint64_t set, siginfo_t *info)
 {
     struct signals *pending = t->pending.set & set ? &t->pending : &t->process->pending;
     const int number = __builtin_ffsll((long long)(pending->set & set));
     if (number) {
-        *info = pending->details[number - 1];
-        pending->set &= ~BIT(number);
+        dequeue(pending, SIGNAL_BIT(number), 1, info);
+        alarms_note_delivery(t, info);
     }
     return number != 0;
+}
+
+static void discard(const struct machine *m, struct process *process, uint64_t set)
+{
+    siginfo_t last;
+    dequeue(&process->pending, set, UINT32_MAX, &last);
+    for (uint32_t i = 0; i < m->thread_count; i++) {
+        if (m->threads[i]->process == process) {
+            dequeue(&m->threads[i]->pending, set, UINT32_MAX, &last);
+        }
+    }
 }
 
 /* The lowest pending signal that the thread must act on now, or 0. Ignored ones are dropped. */
@@ -40,12 +87,12 @@ static int due(struct thread *t)
 {
     uint64_t set = (t->pending.set | t->process->pending.set) & ~t->awaited_signals;
     set &= set ? ~guest_signal_mask(&t->guest) : 0;
-    for (int number; (number = __builtin_ffsll((long long)set)); set &= ~BIT(number)) {
+    for (int number; (number = __builtin_ffsll((long long)set)); set &= ~SIGNAL_BIT(number)) {
         if (!is_ignored(t->process, number)) {
             return number;
         }
-        t->pending.set &= ~BIT(number);
-        t->process->pending.set &= ~BIT(number);
+        for (siginfo_t dropped; signal_take(t, SIGNAL_BIT(number), &dropped);) {
+        }
     }
     return 0;
 }
@@ -58,8 +105,12 @@ void signal_interrupt(struct thread *t)
     }
     if (t->done_bytes || t->call == SYS_sched_yield) {
         call_finish(t, (long)t->done_bytes);
-    } else if (t->restarts && t->process->actions[number - 1].flags & SA_RESTART) {
+    } else if (futex_is_locking(t) || !is_handled(t->process, number) ||
+               (t->restarts && t->process->actions[number - 1].flags & SA_RESTART)) {
+        const bool mask_replaced = t->mask_replaced; /* It must stay until the delivery. */
+        t->mask_replaced = false;
         call_finish(t, t->call);
+        t->mask_replaced = mask_replaced;
         guest_hold(&t->guest);
         t->guest.registers.rip -= 2; /* Back to the syscall instruction. */
     } else {
@@ -74,93 +125,135 @@ static struct thread *choose_receiver(const struct machine *m, const struct proc
     for (uint32_t i = 0; i < m->thread_count; i++) {
         struct thread *t = m->threads[i];
         if (t->process == process && t->wait != WAIT_ENDED &&
-            !(guest_signal_mask(&t->guest) & BIT(number))) {
+            !(guest_signal_mask(&t->guest) & SIGNAL_BIT(number))) {
             return t;
         }
     }
     return NULL;
 }
 
+static void act_by_default(struct machine *m, struct process *process, int number)
+{
+    if (STOPPING & SIGNAL_BIT(number)) {
+        process_suspend(m, process, number);
+    } else {
+        process_end(m, process, number);
+    }
+}
+
 void signal_send(struct machine *m, struct process *process, struct thread *thread,
                  const siginfo_t *info)
 {
     const int number = info->si_signo;
+    if (number == SIGCONT || STOPPING & SIGNAL_BIT(number)) {
+        discard(m, process, number == SIGCONT ? STOPPING : SIGNAL_BIT(SIGCONT));
+    }
+    if (number == SIGCONT && process->stopped) {
+        process_continue(m, process);
+    }
     if (!process->first) {
         return;
     }
     struct thread *receiver = thread ? thread : choose_receiver(m, process, number);
-    const bool blocked = !receiver || guest_signal_mask(&receiver->guest) & BIT(number);
+    const bool blocked = !receiver || guest_signal_mask(&receiver->guest) & SIGNAL_BIT(number);
+    const bool waits = number != SIGKILL && (blocked || process->stopped);
     if (!blocked && is_ignored(process, number)) {
         return;
     }
-    if (!blocked && !is_handled(process, number)) {
-        process_end(m, process, number);
+    if (!waits && !is_handled(process, number)) {
+        act_by_default(m, process, number);
         return;
     }
-    struct signals *pending = thread ? &thread->pending : &process->pending;
-    if (!pending->details) {
-        pending->details = disk_alloc(SIGNALS * sizeof *pending->details);
-    }
-    pending->set |= BIT(number);
-    pending->details[number - 1] = *info;
+    enqueue(thread ? &thread->pending : &process->pending, info);
     m->changed = true;
-    if (!blocked) {
+    if (receiver && !waits) {
         signal_interrupt(receiver);
     }
 }
 
-static siginfo_t sent_by(const struct thread *t, int number, int code)
+siginfo_t signal_from(const struct process *sender, int number, int code)
 {
     siginfo_t info;
     memset(&info, 0, sizeof info);
     info.si_signo = number;
     info.si_code = code;
-    info.si_pid = t->process->id;
-    info.si_uid = GUEST_USER;
+    info.si_pid = sender ? sender->id : 0;
+    info.si_uid = sender ? sender->user.real_id : 0;
     return info;
 }
 
 void signal_self(struct thread *t, int number)
 {
-    const siginfo_t info = sent_by(t, number, SI_USER);
+    const siginfo_t info = signal_from(t->process, number, SI_USER);
     signal_send(t->machine, t->process, t, &info);
 }
 
-/* Returns whether the process handles the signal; else it ends. */
-static bool enter(struct thread *t, int number, bool possible)
+/* Returns whether the process handles the signal; else it ends or stops. */
+static bool enter(struct thread *t, int number, uint64_t mask)
 {
     struct action *action = &t->process->actions[number - 1];
-    if (!possible || !is_handled(t->process, number)) {
-        process_end(t->machine, t->process, number);
+    if (mask & SIGNAL_BIT(number) || !is_handled(t->process, number)) {
+        act_by_default(t->machine, t->process, number);
         return false;
     }
     action->handler = action->flags & SA_RESETHAND ? (uintptr_t)SIG_DFL : action->handler;
+    t->traits.handler_mask |=
+        (action->mask | SIGNAL_BIT(number)) & ~mask & ~FAULTS & ~STOPPING & ~SIGNAL_BIT(SIGCONT);
+    rseq_interrupt(t);
     return true;
+}
+
+/* The supervisor does not see a handler return. So if the handler blocks a pending signal, the
+ * thread sends itself a real one of that number, which brings it to signal_fault() at the return.
+ */
+static void watch_return(struct thread *t)
+{
+    const uint64_t held = (t->pending.set | t->process->pending.set) & t->traits.handler_mask;
+    const int number = held ? __builtin_ffsll((long long)(held & guest_signal_mask(&t->guest))) : 0;
+    if (number) {
+        const siginfo_t info = signal_from(NULL, number, SI_KERNEL);
+        t->traits.handler_mask &= ~SIGNAL_BIT(number);
+        memcpy(t->machine->shared.page->scratch, &info, sizeof info);
+        (void)guest_call(&t->guest, SYS_rt_tgsigqueueinfo,
+                         (uint64_t[6]){(uint64_t)t->guest.process, (uint64_t)t->guest.id,
+                                       (uint64_t)number,
+                                       GUEST_PAGE_AT + offsetof(struct guest_page, scratch)});
+    }
 }
 
 int signal_deliver(struct thread *t)
 {
-    t->awaited_signals = 0;
-    const int number = due(t);
-    const bool restores_mask = t->mask_replaced;
     siginfo_t info;
-    t->mask_replaced = false;
-    if (!number || !take(t, BIT(number), &info) || !enter(t, number, true)) {
-        if (restores_mask) {
-            guest_set_signal_mask(&t->guest, t->usual_mask);
+    t->awaited_signals = 0;
+    for (int number; (number = due(t)) && signal_take(t, SIGNAL_BIT(number), &info);) {
+        const uint64_t mask = guest_signal_mask(&t->guest);
+        if (!enter(t, number, mask)) {
+            break;
         }
+        guest_raise(&t->guest, &info);
+        if (!t->mask_replaced && !(t->pending.set | t->process->pending.set)) {
+            return number;
+        }
+        guest_enter_handler(&t->guest, number, t->mask_replaced ? t->usual_mask : mask);
+        t->mask_replaced = false;
+    }
+    if (t->wait == WAIT_ENDED) {
         return 0;
     }
-    guest_raise(&t->guest, &info);
-    if (restores_mask) {
-        guest_enter_handler(&t->guest, number, t->usual_mask);
+    if (t->mask_replaced) {
+        guest_set_signal_mask(&t->guest, t->usual_mask);
+        t->mask_replaced = false;
     }
-    return restores_mask ? 0 : number;
+    watch_return(t);
+    return 0;
 }
 
 int signal_fault(struct thread *t, int number)
 {
-    return enter(t, number, !(guest_signal_mask(&t->guest) & BIT(number))) ? number : 0;
+    if (!(FAULTS & SIGNAL_BIT(number))) {
+        return signal_deliver(t);
+    }
+    return enter(t, number, guest_signal_mask(&t->guest)) ? number : 0;
 }
 
 long signal_replace_mask(struct thread *t, uint64_t address)
@@ -183,7 +276,7 @@ long signal_replace_mask(struct thread *t, uint64_t address)
 static long on_sigaction(struct thread *t)
 {
     const int number = int_argument(t, 0);
-    if (number < 1 || number > SIGNALS || (t->arguments[1] && UNBLOCKABLE & BIT(number))) {
+    if (number < 1 || number > SIGNALS || (t->arguments[1] && UNBLOCKABLE & SIGNAL_BIT(number))) {
         return -EINVAL;
     }
     struct action *action = &t->process->actions[number - 1];
@@ -192,7 +285,9 @@ static long on_sigaction(struct thread *t)
         if (!get(t, t->arguments[1], action, sizeof *action)) {
             return -EFAULT;
         }
-        if (is_handled(t->process, number)) {
+        if (is_ignored(t->process, number)) {
+            discard(t->machine, t->process, SIGNAL_BIT(number));
+        } else if (is_handled(t->process, number)) {
             (void)guest_call(&t->guest, SYS_rt_sigaction,
                              (uint64_t[6]){(uint64_t)number, t->arguments[1], 0, 8});
         }
@@ -227,124 +322,10 @@ static long on_suspend(struct thread *t)
     return error ? error : call_wait(t, WAIT_TIME);
 }
 
-static long on_sigtimedwait(struct thread *t)
-{
-    uint64_t ns;
-    siginfo_t info;
-    if (!t->again) {
-        if (!get(t, t->arguments[0], &t->awaited_signals, 8) ||
-            (t->arguments[2] && !time_get(t, t->arguments[2], &ns))) {
-            return -EINVAL;
-        }
-        if (t->arguments[2]) {
-            time_set_deadline(t, now_ns(t->machine) + ns);
-        }
-    }
-    if (take(t, t->awaited_signals, &info)) {
-        (void)put(t, t->arguments[1], &info, sizeof info);
-        return info.si_signo;
-    }
-    return time_is_up(t) ? -EAGAIN : call_wait(t, WAIT_CHANGE);
-}
-
-static long on_kill(struct thread *t)
-{
-    const int id = int_argument(t, 0) ? int_argument(t, 0) : -t->process->group;
-    const siginfo_t info = sent_by(t, int_argument(t, 1), SI_USER);
-    long result = -ESRCH;
-    if (info.si_signo < 0 || info.si_signo > SIGNALS) {
-        return -EINVAL;
-    }
-    for (struct process *process = t->machine->processes; process; process = process->next) {
-        if (process->id == id || process->group == -id || (id == -1 && process != t->process)) {
-            result = 0;
-            if (info.si_signo) {
-                signal_send(t->machine, process, NULL, &info);
-            }
-        }
-    }
-    return result;
-}
-
-static long on_tkill(struct thread *t)
-{
-    const int first = t->call == SYS_tgkill;
-    struct thread *target = thread_find(t->machine, int_argument(t, first));
-    const siginfo_t info = sent_by(t, int_argument(t, first + 1), SI_TKILL);
-    if (info.si_signo < 0 || info.si_signo > SIGNALS) {
-        return -EINVAL;
-    }
-    if (target && info.si_signo) {
-        signal_send(t->machine, target->process, target, &info);
-    }
-    return target ? 0 : -ESRCH;
-}
-
-/* ---- signalfd: it shows the signals of the process that made it ------------------------------ */
-
-struct signal_file {
-    struct file file;
-    const struct machine *machine;
-    int process_id;
-    uint64_t set;
-};
-
-static long read_signal(struct thread *t, struct file *file, struct transfer *transfer)
-{
-    siginfo_t info;
-    if (transfer->size_bytes < sizeof(struct signalfd_siginfo)) {
-        return -EINVAL;
-    }
-    if (!take(t, ((struct signal_file *)file)->set, &info)) {
-        return call_wait_for(t, file, POLLIN, 0);
-    }
-    const struct signalfd_siginfo read = {.ssi_signo = (uint32_t)info.si_signo,
-                                          .ssi_code = info.si_code,
-                                          .ssi_pid = (uint32_t)info.si_pid,
-                                          .ssi_uid = info.si_uid,
-                                          .ssi_status = info.si_status};
-    file_announce(t->machine, file, true, false); /* So the next signal is an edge. */
-    return transfer_give(t, transfer, &read, sizeof read);
-}
-
-static uint32_t signal_events(const struct file *file)
-{
-    const struct signal_file *signals = (const struct signal_file *)file;
-    const struct process *process = process_find(signals->machine, signals->process_id);
-    const bool alive = process && process->first;
-    return alive && (process->pending.set | process->first->pending.set) & signals->set ? POLLIN
-                                                                                        : 0;
-}
-
-static long on_signalfd(struct thread *t)
-{
-    static const struct file_type type = {.read = read_signal, .events = signal_events};
-    const int flags = t->call == SYS_signalfd4 ? int_argument(t, 3) : 0;
-    struct signal_file *signals = (struct signal_file *)first_file(t);
-    uint64_t set;
-    if (!get(t, t->arguments[1], &set, sizeof set) ||
-        (int_argument(t, 0) != -1 && (!signals || signals->file.type != &type))) {
-        return -EINVAL;
-    }
-    if (signals) {
-        signals->set = set;
-        return int_argument(t, 0);
-    }
-    signals = file_new(t->machine, &type, sizeof *signals, flags | O_RDWR);
-    signals->machine = t->machine;
-    signals->process_id = t->process->id;
-    signals->set = set;
-    return descriptor_add(t, &signals->file, 0, flags & O_CLOEXEC);
-}
-
 const struct call signal_calls[] = {
     {on_sigaction, CALLS(SYS_rt_sigaction)},
     {on_sigprocmask, CALLS(SYS_rt_sigprocmask)},
     {on_sigpending, CALLS(SYS_rt_sigpending)},
     {on_suspend, CALLS(SYS_rt_sigsuspend, SYS_pause)},
-    {on_sigtimedwait, CALLS(SYS_rt_sigtimedwait)},
-    {on_kill, CALLS(SYS_kill)},
-    {on_tkill, CALLS(SYS_tkill, SYS_tgkill)},
-    {on_signalfd, CALLS(SYS_signalfd, SYS_signalfd4)},
     {0},
 };

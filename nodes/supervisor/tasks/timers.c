@@ -1,11 +1,33 @@
-/* Timers that ring by themselves: timerfd, POSIX timers, setitimer and alarm. Timers of cpu time
- * never ring, because computing takes no virtual time. */
+/* Timers that ring by themselves: timerfd, POSIX timers, setitimer and alarm. */
 #include "nodes/supervisor/kernel.h"
 
 #include <sys/time.h>
+#include <sys/timerfd.h>
 #include <time.h>
 
-#define INTERVAL_TIMER (-1) /* As a POSIX timer's id. */
+#define TIMERS_MAX 4096 /* Of a process. */
+
+/* Counts expirations: of a timerfd, a POSIX timer or an interval timer. */
+struct alarm {
+    struct alarm *next; /* Of the machine's. */
+    int id;             /* An interval timer has the complement of its kind. */
+    int clock;
+    int deadline_clock; /* A span of time does not follow the steps of the wall clock. */
+    uint64_t deadline_ns;
+    uint64_t interval_ns;
+    uint64_t expirations;
+    struct file *file;       /* Becomes readable; or */
+    struct process *process; /* gets `signal`. */
+    siginfo_t signal;
+    int thread_id; /* 0: any. */
+    int overruns;  /* Of the signal that was last delivered. */
+};
+
+static uint64_t clock_ns(const struct machine *m, const struct alarm *alarm)
+{
+    uint64_t ns;
+    return time_read(m, alarm->deadline_clock, &ns) ? ns : 0;
+}
 
 static void add_alarm(struct machine *m, struct alarm *alarm, int clock)
 {
@@ -28,7 +50,8 @@ void alarms_forget(struct machine *m, const struct process *process)
 {
     for (struct alarm *alarm = m->alarms, *next; alarm; alarm = next) {
         next = alarm->next;
-        if (alarm->process == process) {
+        if (alarm->process == process &&
+            (!process->first || alarm->id >= 0)) { /* execve keeps some. */
             unlink_alarm(m, alarm);
             free(alarm);
         }
@@ -37,7 +60,7 @@ void alarms_forget(struct machine *m, const struct process *process)
 
 static void ring(struct machine *m, struct alarm *alarm)
 {
-    const uint64_t late_ns = now_ns(m) - alarm->deadline_ns;
+    const uint64_t late_ns = clock_ns(m, alarm) - alarm->deadline_ns;
     const uint64_t count = 1 + (alarm->interval_ns ? late_ns / alarm->interval_ns : 0);
     alarm->expirations += count;
     alarm->deadline_ns =
@@ -45,43 +68,50 @@ static void ring(struct machine *m, struct alarm *alarm)
     if (alarm->file) {
         file_announce(m, alarm->file, true, false);
     } else if (alarm->signal.si_signo) {
-        const siginfo_t signal = alarm->signal;
-        signal_send(m, alarm->process, thread_find(m, alarm->thread_id), &signal);
+        siginfo_t signal = alarm->signal;
+        struct thread *receiver = thread_find(m, alarm->thread_id);
+        signal.si_overrun = alarm->id < 0 ? 0 : (int)sim_min(count - 1, INT_MAX);
+        if (receiver || !alarm->thread_id) {
+            signal_send(m, alarm->process, receiver, &signal);
+        }
     }
+}
+
+static uint64_t left_ns(const struct machine *m, const struct alarm *alarm)
+{
+    const uint64_t ns = clock_ns(m, alarm);
+    return alarm->deadline_ns == SIM_NEVER ? 0
+           : alarm->deadline_ns > ns       ? alarm->deadline_ns - ns
+                                           : 1;
 }
 
 uint64_t alarms_ring(struct machine *m)
 {
     uint64_t next_ns = SIM_NEVER;
     for (struct alarm *alarm = m->alarms; alarm;) {
-        if (alarm->deadline_ns <= now_ns(m)) {
+        if (alarm->deadline_ns <= clock_ns(m, alarm)) {
             ring(m, alarm);
             alarm = m->alarms; /* The signal may have ended a process, with its alarms. */
-        } else {
-            next_ns = sim_min(next_ns, alarm->deadline_ns);
-            alarm = alarm->next;
+            continue;
         }
+        if (alarm->deadline_ns != SIM_NEVER &&
+            alarm->clock >= 0) { /* Cpu time passes only in calls. */
+            next_ns = sim_min(next_ns, now_ns(m) + left_ns(m, alarm));
+        }
+        alarm = alarm->next;
     }
+    terminals_settle(m);
     return next_ns;
-}
-
-static uint64_t left_ns(const struct machine *m, const struct alarm *alarm)
-{
-    return alarm->deadline_ns == SIM_NEVER  ? 0
-           : alarm->deadline_ns > now_ns(m) ? alarm->deadline_ns - now_ns(m)
-                                            : 1;
 }
 
 static void set_alarm(struct machine *m, struct alarm *alarm, uint64_t value_ns,
                       uint64_t interval_ns, bool absolute)
 {
-    const bool of_cpu = alarm->clock < 0 || alarm->clock == CLOCK_PROCESS_CPUTIME_ID ||
-                        alarm->clock == CLOCK_THREAD_CPUTIME_ID;
-    alarm->interval_ns = interval_ns;
+    alarm->deadline_clock = absolute || alarm->clock < 0 ? alarm->clock : CLOCK_MONOTONIC;
+    alarm->interval_ns = value_ns || alarm->file ? interval_ns : 0;
     alarm->expirations = 0;
-    alarm->deadline_ns = value_ns == 0 || of_cpu ? SIM_NEVER
-                         : absolute ? time_absolute(m, value_ns, time_is_wall(alarm->clock))
-                                    : now_ns(m) + value_ns;
+    alarm->overruns = 0;
+    alarm->deadline_ns = value_ns == 0 ? SIM_NEVER : value_ns + (absolute ? 0 : clock_ns(m, alarm));
 }
 
 /* Both take and give a struct itimerspec. */
@@ -98,6 +128,9 @@ static long set_time(struct thread *t, struct alarm *alarm)
     if (!time_get(t, t->arguments[2], &interval_ns) ||
         !time_get(t, t->arguments[2] + 16, &value_ns)) {
         return -EINVAL;
+    }
+    if (alarm->file && t->arguments[1] & TFD_TIMER_CANCEL_ON_SET) {
+        call_uses(t, "TFD_TIMER_CANCEL_ON_SET");
     }
     const long error = get_time(t, alarm, t->arguments[3]);
     set_alarm(t->machine, alarm, value_ns, interval_ns, t->arguments[1] & TIMER_ABSTIME);
@@ -139,8 +172,16 @@ static const struct file_type timer_type = {
 static long on_timerfd_create(struct thread *t)
 {
     const int flags = int_argument(t, 1);
+    const int clock = int_argument(t, 0);
+    if (clock == CLOCK_REALTIME_ALARM || clock == CLOCK_BOOTTIME_ALARM) {
+        return -EPERM;
+    }
+    if (flags & ~(O_CLOEXEC | O_NONBLOCK) ||
+        (clock != CLOCK_REALTIME && clock != CLOCK_MONOTONIC && clock != CLOCK_BOOTTIME)) {
+        return -EINVAL;
+    }
     struct timer_file *timer = file_new(t->machine, &timer_type, sizeof *timer, flags | O_RDWR);
-    add_alarm(t->machine, &timer->alarm, int_argument(t, 0));
+    add_alarm(t->machine, &timer->alarm, clock);
     timer->alarm.file = &timer->file;
     return descriptor_add(t, &timer->file, 0, flags & O_CLOEXEC);
 }
@@ -161,10 +202,27 @@ static long on_timerfd_time(struct thread *t)
 static struct alarm *find_timer(const struct thread *t, int id)
 {
     struct alarm *alarm = t->machine->alarms;
-    while (alarm && (alarm->process != t->process || alarm->signal.si_timerid != id)) {
+    while (alarm && (alarm->process != t->process || alarm->id != id)) {
         alarm = alarm->next;
     }
     return alarm;
+}
+
+void alarms_note_delivery(const struct thread *t, const siginfo_t *info)
+{
+    struct alarm *alarm = info->si_code == SI_TIMER ? find_timer(t, info->si_timerid) : NULL;
+    if (alarm) {
+        alarm->overruns = info->si_overrun;
+    }
+}
+
+static uint32_t timer_count(const struct thread *t)
+{
+    uint32_t count = 0;
+    for (const struct alarm *alarm = t->machine->alarms; alarm; alarm = alarm->next) {
+        count += alarm->process == t->process;
+    }
+    return count;
 }
 
 static struct alarm *new_timer(struct thread *t, int id, int clock)
@@ -172,15 +230,14 @@ static struct alarm *new_timer(struct thread *t, int id, int clock)
     struct alarm *alarm = disk_alloc(sizeof *alarm);
     add_alarm(t->machine, alarm, clock);
     alarm->process = t->process;
-    alarm->signal.si_signo = SIGALRM;
-    alarm->signal.si_code = SI_TIMER;
-    alarm->signal.si_timerid = id;
+    alarm->id = id;
     return alarm;
 }
 
 static long on_timer_create(struct thread *t)
 {
-    struct sigevent event = {.sigev_signo = SIGALRM};
+    struct sigevent event = {.sigev_value.sival_int = t->process->timer_ids,
+                             .sigev_signo = SIGALRM};
     if (t->arguments[1] && !get(t, t->arguments[1], &event, sizeof event)) {
         return -EFAULT;
     }
@@ -188,8 +245,20 @@ static long on_timer_create(struct thread *t)
         (event.sigev_signo < 1 || event.sigev_signo > SIGNALS)) {
         return -EINVAL;
     }
+    const int clock = time_resolve(t, int_argument(t, 0));
+    const struct thread *receiver =
+        event.sigev_notify == SIGEV_THREAD_ID ? thread_find(t->machine, event._sigev_un._tid) : t;
+    if (!time_read(t->machine, clock, &(uint64_t){0}) || !receiver ||
+        receiver->process != t->process) {
+        return -EINVAL;
+    }
+    if (timer_count(t) >= TIMERS_MAX) {
+        return -EAGAIN;
+    }
     const int id = t->process->timer_ids++;
-    struct alarm *alarm = new_timer(t, id, int_argument(t, 0));
+    struct alarm *alarm = new_timer(t, id, clock);
+    alarm->signal.si_code = SI_TIMER;
+    alarm->signal.si_timerid = id;
     alarm->signal.si_signo = event.sigev_notify == SIGEV_NONE ? 0 : event.sigev_signo;
     alarm->signal.si_value = event.sigev_value;
     alarm->thread_id = event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : 0;
@@ -209,40 +278,56 @@ static long on_timer(struct thread *t)
     }
     return t->call == SYS_timer_settime   ? set_time(t, alarm)
            : t->call == SYS_timer_gettime ? get_time(t, alarm, t->arguments[1])
-                                          : 0;
+                                          : alarm->overruns;
 }
 
-static struct alarm *interval_timer(struct thread *t)
+static struct alarm *interval_timer(struct thread *t, int kind)
 {
-    struct alarm *alarm = find_timer(t, INTERVAL_TIMER);
-    return alarm ? alarm : new_timer(t, INTERVAL_TIMER, CLOCK_MONOTONIC);
+    static const int signals[] = {SIGALRM, SIGVTALRM, SIGPROF};
+    struct alarm *alarm = find_timer(t, ~kind);
+    if (!alarm) {
+        alarm = new_timer(
+            t, ~kind,
+            time_resolve(t, kind == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID));
+        alarm->signal = signal_from(NULL, signals[kind], SI_KERNEL);
+    }
+    return alarm;
+}
+
+static bool as_ns(struct timeval time, uint64_t *ns)
+{
+    *ns = sim_min((uint64_t)time.tv_sec, UINT32_MAX) * SIM_S + (uint64_t)time.tv_usec * SIM_US;
+    return time.tv_sec >= 0 && (uint64_t)time.tv_usec < SIM_S / SIM_US;
 }
 
 static long on_itimer(struct thread *t)
 {
     const bool sets = t->call == SYS_setitimer;
-    struct alarm unused = {.deadline_ns = SIM_NEVER};
-    struct alarm *alarm = int_argument(t, 0) == ITIMER_REAL ? interval_timer(t) : &unused;
-    const uint64_t old_us[2] = {alarm->interval_ns / SIM_US, left_ns(t->machine, alarm) / SIM_US};
-    const uint64_t old[4] = {old_us[0] / 1000000, old_us[0] % 1000000, old_us[1] / 1000000,
-                             old_us[1] % 1000000};
-    uint64_t new[4] = {0, 0, 0, 0};
-    if (sets) {
-        if (t->arguments[1] && !get(t, t->arguments[1], new, sizeof new)) {
-            return -EFAULT;
-        }
-        set_alarm(t->machine, alarm, new[2] * SIM_S + new[3] * SIM_US,
-                  new[0] * SIM_S + new[1] * SIM_US, false);
+    struct itimerval new = {0};
+    uint64_t value_ns;
+    uint64_t interval_ns;
+    if (sets && t->arguments[1] && !get(t, t->arguments[1], &new, sizeof new)) {
+        return -EFAULT;
     }
-    return put(t, t->arguments[sets ? 2 : 1], old, sizeof old);
+    if ((uint32_t)t->arguments[0] > ITIMER_PROF || !as_ns(new.it_value, &value_ns) ||
+        !as_ns(new.it_interval, &interval_ns)) {
+        return -EINVAL;
+    }
+    struct alarm *alarm = interval_timer(t, int_argument(t, 0));
+    const struct itimerval old = {time_as_timeval(alarm->interval_ns),
+                                  time_as_timeval(left_ns(t->machine, alarm))};
+    if (sets) {
+        set_alarm(t->machine, alarm, value_ns, interval_ns, false);
+    }
+    return put(t, t->arguments[sets ? 2 : 1], &old, sizeof old);
 }
 
 static long on_alarm(struct thread *t)
 {
-    struct alarm *alarm = interval_timer(t);
+    struct alarm *alarm = interval_timer(t, ITIMER_REAL);
     const uint64_t old_ns = left_ns(t->machine, alarm);
     set_alarm(t->machine, alarm, (uint32_t)t->arguments[0] * SIM_S, 0, false);
-    return (long)((old_ns + SIM_S - 1) / SIM_S);
+    return (long)sim_max((old_ns + SIM_S / 2) / SIM_S, old_ns > 0);
 }
 
 const struct call timer_calls[] = {
