@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include "nodes/server/product.h"
+#include "nodes/supervisor/machine.h"
 #include "scenarios/src/text/sha256.h"
 
 /* False if the path names no regular file that can be read. */
@@ -160,4 +162,55 @@ void programs_visit(const struct sim_plan *plan, programs_fn visit, void *contex
             }
         }
     }
+}
+
+void programs_visit_file(const char *path, programs_fn visit, void *context)
+{
+    char digest[SHA256_TEXT_BYTES];
+    visit(context, path, digest_file(path, digest) ? digest : "");
+}
+
+/* ---- The files that a run reads -------------------------------------------------------------- */
+
+struct watch {
+    programs_fn visit;
+    void *context;
+    bool mounted_only;
+    void *seen; /* A tree of real paths, because all nodes read the same files. */
+};
+
+static int compare_paths(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+static void visit_read_file(void *context, const char *path, const char *real_path)
+{
+    struct watch *watch = context;
+    const bool is_mounted = strcmp(path, real_path) != 0;
+    char digest[SHA256_TEXT_BYTES];
+    char name[2 * PATH_MAX];
+    if ((watch->mounted_only && !is_mounted) || tfind(real_path, &watch->seen, compare_paths)) {
+        return;
+    }
+    char *copy = strdup(real_path);
+    if (copy && !tsearch(copy, &watch->seen, compare_paths)) {
+        free(copy);
+    }
+    if (digest_file(real_path, digest)) {
+        (void)snprintf(name, sizeof name, "%s%s", is_mounted ? "the nodes' file " : "", path);
+        watch->visit(watch->context, name, digest);
+    }
+}
+
+void programs_watch(programs_fn visit, void *context, bool mounted_only)
+{
+    static struct watch watch;
+    while (watch.seen) {
+        char *path = *(char **)watch.seen;
+        (void)tdelete(path, &watch.seen, compare_paths);
+        free(path);
+    }
+    watch = (struct watch){visit, context, mounted_only, NULL};
+    machine_watch_files(visit ? visit_read_file : NULL, &watch);
 }

@@ -1,15 +1,21 @@
-/* The files of a scenario's processes, as far as their commands show them: each program, found on
- * the PATH as the shell finds it, and each argument that names a file. What a program opens or
- * imports by itself is not known. */
+/* Identifies the real files that a scenario's programs depend on. */
 #ifndef CLI_PROGRAMS_H
 #define CLI_PROGRAMS_H
 
 #include "sim/plan/plan.h"
 
-/* `name` is the word of the command, and `digest` the file's SHA-256; both are borrowed. */
+/* `digest` is the file's SHA-256. Both texts are borrowed. */
 typedef void (*programs_fn)(void *context, const char *name, const char *digest);
 
-/* A file may be visited more than once. */
+/* Visit the files that are known without a run, as a sweep needs: those of products, and those that
+ * commands name. A file may be visited more than once. */
 void programs_visit(const struct sim_plan *plan, programs_fn visit, void *context);
+
+/* Visit each file that a supervised program reads, until this is called with NULL. A file that
+ * programs see at its real path has that path as its name; `mounted_only` skips those. */
+void programs_watch(programs_fn visit, void *context, bool mounted_only);
+
+/* Visit one file. Its digest is empty if it cannot be read. */
+void programs_visit_file(const char *path, programs_fn visit, void *context);
 
 #endif

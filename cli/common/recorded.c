@@ -38,10 +38,17 @@ static bool demand_plugins(const char *recording, const struct recording_run *ru
 
 void recorded_note_change(const struct recording_run *run, const char *name, const char *digest)
 {
+    bool is_known = false;
+    bool is_equal = false; /* Groups of nodes can have different files of the same name. */
     for (size_t i = 0; i < run->input_count; i++) {
-        if (strcmp(run->inputs[i].name, name) == 0 && strcmp(run->inputs[i].digest, digest) != 0) {
-            errors_note("%s has changed since the recording was made: the run may differ", name);
+        if (strcmp(run->inputs[i].name, name) == 0) {
+            is_known = true;
+            is_equal |= strcmp(run->inputs[i].digest, digest) == 0;
         }
+    }
+    if (is_known && !is_equal) {
+        errors_note("%s has %s since the recording was made: the run may differ", name,
+                    digest[0] ? "changed" : "disappeared");
     }
 }
 
@@ -49,6 +56,29 @@ static void check_program(void *context, const char *name, const char *digest)
 {
     const struct recorded *recorded = context;
     recorded_note_change(&recorded->run->run, name, digest);
+}
+
+static void check_named_program(void *context, const char *name, const char *digest)
+{
+    if (name[0] != '/') {
+        check_program(context, name, digest);
+    }
+}
+
+static void check_programs(struct recorded *recorded)
+{
+    const struct recording_run *run = &recorded->run->run;
+    if (sim_plan_takes_snapshots(&recorded->scenario.plan)) {
+        return; /* It has only models. */
+    }
+    programs_visit(&recorded->scenario.plan, check_named_program, recorded);
+    for (size_t i = 0; i < run->input_count; i++) {
+        const struct scenario_input *input = &run->inputs[i];
+        if (input->name[0] == '/' && !(input->used && input->used[0])) {
+            programs_visit_file(input->name, check_program, recorded);
+        }
+    }
+    programs_watch(check_program, recorded, true);
 }
 
 static bool parse_as(struct scenario *scenario, const char *name, const struct recording_run *run)
@@ -127,7 +157,7 @@ static bool open_file(struct recorded *recorded, const char *file, bool sweep)
         return errors_of_scenario(&recorded->scenario);
     }
     recorded_note_present_files(&recorded->scenario, run);
-    programs_visit(&recorded->scenario.plan, check_program, recorded);
+    check_programs(recorded);
     return true;
 }
 
@@ -150,6 +180,7 @@ const char *recorded_export_line(const char *file)
 
 void recorded_close(struct recorded *recorded)
 {
+    programs_watch(NULL, NULL, false);
     scenario_release(&recorded->scenario);
     reading_close(recorded->reading);
 }

@@ -58,6 +58,7 @@ bool recorder_open(struct recorder *recorder, const char *file, const struct sce
         recorder_discard(recorder);
     } else {
         programs_visit(&scenario->plan, add_program, recorder->recording);
+        programs_watch(sink ? add_program : NULL, recorder->recording, false);
     }
     return begun;
 }
@@ -68,6 +69,7 @@ bool recorder_close(struct recorder *recorder, bool complete)
     if (!recorder->recording) {
         return true;
     }
+    programs_watch(NULL, NULL, false);
     const enum sim_status status = recording_close(recorder->recording, error, sizeof error);
     recorder->recording = NULL;
     if (status != SIM_OK) {
@@ -86,6 +88,7 @@ bool recorder_close(struct recorder *recorder, bool complete)
 void recorder_discard(struct recorder *recorder)
 {
     if (recorder->recording) {
+        programs_watch(NULL, NULL, false);
         recording_discard(recorder->recording);
         recorder->recording = NULL;
         output_discard(&recorder->output);

@@ -289,6 +289,32 @@ static void draw_machines(struct draw *d)
     }
 }
 
+static bool cuts_power(const struct draw *d)
+{
+    const cJSON *fault;
+    cJSON_ArrayForEach(fault, tree_get(d->tree, "faults"))
+    {
+        if (tree_get(fault, "crash")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Some power cuts leave real programs a part of their unsynced writes, and tear the next one. */
+static void draw_torn_writes(struct draw *d)
+{
+    for (uint32_t g = 0; !states(d, "hosts") && g < d->plan->group_count; g++) {
+        const cJSON *stated = tree_get(tree_get(group_of(d, g), "host"), "disk");
+        if (sim_plan_group_kind(d->plan, g)->stopped && cuts_power(d) &&
+            !tree_get(stated, "survive") && !tree_get(stated, "torn") && draw_percent(d, 40)) {
+            cJSON *disk = tree_object(tree_object(group_of(d, g), "host"), "disk");
+            tree_set(disk, "survive", cJSON_CreateString(draw_percent(d, 50) ? "30%" : "80%"));
+            tree_set(disk, "torn", cJSON_CreateString("100%"));
+        }
+    }
+}
+
 /* ---- The whole ------------------------------------------------------------------------------- */
 
 cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
@@ -312,6 +338,7 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     draw_clients(&d, calm);
     if (!calm) {
         draw_faults(&d);
+        draw_torn_writes(&d);
     }
     tree_set_time(d.tree, "duration", d.duration_ns);
     if (model && tree_get(d.tree, "clients") && d.settle_ns == 0) {

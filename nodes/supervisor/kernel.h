@@ -56,7 +56,8 @@ struct thread {
     size_t polled_count;
     uint64_t futex;
     uint32_t futex_bits;
-    uint64_t order; /* Of a futex's waiters; of the changes that a sync covers. */
+    uint64_t order; /* Of a futex's waiters. */
+    struct sync sync;
     uint64_t sync_token;
     struct inode *synced; /* Held. */
     long result;          /* Of a call that waits for its sync or its child. */

@@ -40,8 +40,8 @@ static void mount(struct machine *m, const char *path, const char *real_path, bo
         return;
     }
     inode->is_open = is_open;
-    inode->is_undated = true;
-    inode->mtime_ns = 0;
+    inode->is_mounted = true;
+    inode->accessed = inode->modified = inode->changed = inode->born = (struct timespec){0};
     disk_place(m->disk, path, inode);
 }
 
@@ -65,11 +65,19 @@ static void open_folders(struct machine *m, const char *folders)
     }
 }
 
+static void give_to_user(const struct machine *m, struct inode *inode)
+{
+    inode->user = m->tasks.user.id;
+    inode->group = m->tasks.user.group;
+}
+
 void machine_install(struct machine *machine, const char *path, const char *text)
 {
     const struct inode *old = inode_at(machine, path);
     if (!old || (old->real && S_ISREG(old->mode))) {
-        disk_place(machine->disk, path, disk_text_inode(machine->disk, text, strlen(text)));
+        struct inode *inode = disk_text_inode(machine->disk, text, strlen(text));
+        give_to_user(machine, inode);
+        disk_place(machine->disk, path, inode);
     }
 }
 
@@ -103,7 +111,7 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     scheduler_set_clocks(m);
     tasks_boot(m, options->user);
     if (is_new) {
-        disk_place(m->disk, "/data", disk_new_inode(m->disk, S_IFDIR | 0700));
+        give_to_user(m, m->disk->mounts[MOUNT_DATA]);
     }
     proc_install(m);
     open_folders(m, options->open_folders);

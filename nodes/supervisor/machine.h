@@ -50,6 +50,11 @@ void machine_stop(struct machine *machine);
  * where and when a program was installed. */
 void machine_mount(struct machine *machine, const char *path, const char *real_path);
 
+/* Have `watch` (NULL: none) called when a machine first reads a real file, which it sees at `path`.
+ */
+typedef void (*machine_file_fn)(void *context, const char *path, const char *real_path);
+void machine_watch_files(machine_file_fn watch, void *context);
+
 /* Create a file at the absolute `path`, with its folders, unless the disk has one of its own. It is
  * durable at once, as if an administrator had installed it long ago. */
 void machine_install(struct machine *machine, const char *path, const char *text);

@@ -106,3 +106,7 @@ const char *machine_debug(const char *node)
 {
     return "runs no supervised program";
 }
+
+void machine_watch_files(machine_file_fn watch, void *context)
+{
+}

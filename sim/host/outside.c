@@ -34,6 +34,11 @@ void sim_outside_disk_error(struct sim_env *env)
     sim_faults_disk_error(env);
 }
 
+uint64_t sim_outside_now_ns(const struct sim_env *env)
+{
+    return env->world->now_ns;
+}
+
 uint32_t sim_cpu_speed_ppm(const struct sim_env *env)
 {
     return env->cpu.speed_ppm;

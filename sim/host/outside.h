@@ -14,6 +14,7 @@ void sim_outside_sync(struct sim_env *env, uint64_t token, uint64_t size_bytes);
 /* Count a write that failed because of a fault. */
 void sim_outside_disk_error(struct sim_env *env);
 
+uint64_t sim_outside_now_ns(const struct sim_env *env); /* The run's time, for narration. */
 uint32_t sim_cpu_speed_ppm(const struct sim_env *env);
 
 uint32_t sim_server_count(const struct sim_env *env); /* Nodes that are not clients. */

@@ -60,6 +60,7 @@ enum sim_knob_flag {
     SIM_KNOB_0_IS_TACIT = 4,  /* The same, but a scenario leaves the knob out instead. */
     SIM_KNOB_SHORTENS = 8,    /* It limits a run: shrink does not try the default. */
     SIM_KNOB_OR_CLIENTS = 16, /* Nodes: clients, too. */
+    SIM_KNOB_PACKED = 32,     /* A flag that plans store with the probability before it. */
 };
 
 /* The page never shows the summary of a knob, a fault or a key, so its build leaves them out. */

@@ -59,15 +59,33 @@ static void io_selection(struct sim_codec *c, struct sim_selection *selection)
 }
 
 /* Every knob of a table, in its order; but not the nodes of a fault, which io_fault() does. */
+/* A probability, whose unused high bits hold the packed flags after it. Plans that set none of them
+ * keep their format. */
+static void io_packed(struct sim_codec *c, const struct sim_knob *k, char *knobs)
+{
+    uint32_t *ppm = (void *)(knobs + k->offset);
+    uint32_t word = *ppm;
+    for (uint32_t i = 1; k[i].flags & SIM_KNOB_PACKED; i++) {
+        word |= (uint32_t)knobs[k[i].offset] << (32 - i);
+    }
+    sim_codec_u32(c, &word);
+    for (uint32_t i = 1; sim_codec_reads(c) && k[i].flags & SIM_KNOB_PACKED; i++) {
+        knobs[k[i].offset] = (char)(word >> (32 - i) & 1);
+        *ppm = word & UINT32_MAX >> i;
+    }
+}
+
 static void io_knobs(struct sim_codec *c, const struct sim_knob *table, void *knobs)
 {
     for (const struct sim_knob *k = table; k->type != SIM_KNOB_END; k = sim_knob_next(k)) {
         void *place = (char *)knobs + k->offset;
-        if (k->type == SIM_KNOB_NODES) {
+        if (k->type == SIM_KNOB_NODES || k->flags & SIM_KNOB_PACKED) {
             continue;
         }
         if (k->type == SIM_KNOB_OBJECT) {
             io_knobs(c, sim_knob_inside(k), place);
+        } else if (k[1].flags & SIM_KNOB_PACKED) {
+            io_packed(c, k, knobs);
         } else if (sim_knob_is_dist(k)) {
             sim_io_dist(c, place);
         } else if (k->size_bytes == sizeof(bool)) {

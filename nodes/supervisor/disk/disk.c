@@ -1,10 +1,19 @@
-/* A disk's life: syncs, write-back, power cuts and faults. */
-#include "nodes/supervisor/disk/disk.h"
+/* A disk's life, its mounts and its capacity. */
+#include "nodes/supervisor/disk/disk_internal.h"
 
-#include <errno.h>
-#include <stdlib.h>
+#include <linux/magic.h>
 
-#define WRITE_BACK_EVERY_NS SIM_S
+#define CAPACITY_BYTES (UINT64_C(100) << 30) /* Unless a knob gives one. */
+
+const struct disk_mount disk_mounts[DISK_MOUNTS] = {
+    [MOUNT_ROOT] = {"/", "/dev/sda1", "ext4", 0x801, EXT4_SUPER_MAGIC, 0755},
+    [MOUNT_DATA] = {"/data", "/dev/sdb1", "ext4", 0x811, EXT4_SUPER_MAGIC, 0700},
+    [MOUNT_PROC] = {"/proc", "proc", "proc", 20, PROC_SUPER_MAGIC, 0555},
+    [MOUNT_SYS] = {"/sys", "sysfs", "sysfs", 21, SYSFS_MAGIC, 0555},
+    [MOUNT_DEV] = {"/dev", "udev", "devtmpfs", 22, TMPFS_MAGIC, 0755},
+    [MOUNT_SHM] = {"/dev/shm", "tmpfs", "tmpfs", 23, TMPFS_MAGIC, 01777},
+    [MOUNT_RUN] = {"/run", "tmpfs", "tmpfs", 24, TMPFS_MAGIC, 0755},
+};
 
 void *disk_alloc(size_t size_bytes)
 {
@@ -32,13 +41,21 @@ bool disk_chance(struct disk *disk, uint32_t ppm)
     return ppm > 0 && sim_random_between(disk->env, 0, SIM_PPM - 1) < ppm;
 }
 
-long disk_admit(struct disk *disk, uint64_t grows_bytes)
+uint64_t disk_capacity_bytes(const struct disk *disk)
 {
-    const struct sim_disk_knobs *knobs = sim_outside_disk_knobs(disk->env);
-    const bool exceeds =
-        knobs->capacity_bytes && disk->used_bytes + grows_bytes > knobs->capacity_bytes;
-    const bool full = grows_bytes > 0 && (knobs->is_full || exceeds);
-    if (!full && !disk_chance(disk, knobs->write_error_ppm)) {
+    return knobs_of(disk)->capacity_bytes ? knobs_of(disk)->capacity_bytes : CAPACITY_BYTES;
+}
+
+uint64_t disk_free_bytes(const struct disk *disk)
+{
+    const uint64_t capacity_bytes = knobs_of(disk)->is_full ? 0 : disk_capacity_bytes(disk);
+    return capacity_bytes - sim_min(capacity_bytes, disk->space_bytes);
+}
+
+long disk_admit(struct disk *disk, const struct inode *inode, uint64_t grows_bytes)
+{
+    const bool full = grows_bytes > disk_free_bytes(disk);
+    if (!disk_stores(inode) || (!full && !disk_chance(disk, knobs_of(disk)->write_error_ppm))) {
         return 0;
     }
     disk->failed = true;
@@ -46,66 +63,11 @@ long disk_admit(struct disk *disk, uint64_t grows_bytes)
     return full ? -ENOSPC : -EIO;
 }
 
-uint64_t disk_begin_sync(struct disk *disk, struct inode *inode, uint64_t *order)
-{
-    uint64_t size_bytes = inode ? bytes_collect(disk, inode) : 0;
-    for (struct inode *each = disk->inodes; each && !inode; each = each->next) {
-        size_bytes += bytes_collect(disk, each);
-    }
-    *order = disk->order;
-    return size_bytes;
-}
-
-void disk_finish_sync(struct disk *disk, struct inode *inode, uint64_t order, bool ok)
-{
-    disk->failed |= !ok;
-    if (ok && disk_chance(disk, sim_outside_disk_knobs(disk->env)->lie_ppm)) {
-        return;
-    }
-    if (inode) {
-        bytes_sync(disk, inode, order, ok);
-    }
-    for (struct inode *each = disk->inodes; each && !inode; each = each->next) {
-        bytes_sync(disk, each, order, ok);
-    }
-    if (ok) {
-        names_sync(disk, inode, order);
-    }
-}
-
-/* As in Linux, a file is written whole once its oldest change has waited long enough. */
-void disk_write_back(struct disk *disk)
-{
-    const uint64_t now_ns = sim_monotonic_ns(disk->env);
-    if (now_ns < DISK_WRITE_BACK_NS || now_ns - disk->written_back_ns < WRITE_BACK_EVERY_NS) {
-        return;
-    }
-    disk->written_back_ns = now_ns;
-    for (struct inode *inode = disk->inodes; inode; inode = inode->next) {
-        if ((inode->changes || inode->mapped) && now_ns - inode->dirtied_ns >= DISK_WRITE_BACK_NS) {
-            (void)bytes_collect(disk, inode);
-            bytes_sync(disk, inode, disk->order, true);
-        }
-    }
-    names_write_back(disk, now_ns - DISK_WRITE_BACK_NS);
-}
-
-static uint32_t cut_power(struct disk *disk)
-{
-    disk->written_back_ns = 0;
-    disk_write_back(disk);
-    uint32_t lost = names_cut_power(disk);
-    for (struct inode *inode = disk->inodes; inode; inode = inode->next) {
-        lost += bytes_cut_power(disk, inode);
-    }
-    return lost;
-}
-
 static void release(struct disk *disk)
 {
-    names_sync(disk, NULL, disk->order);
-    while (disk->inodes) {
-        disk_free_inode(disk, disk->inodes);
+    journal_commit(disk, disk->order);
+    while (!LIST_EMPTY(&disk->inodes)) {
+        inode_free(disk, LIST_FIRST(&disk->inodes));
     }
     free(disk);
 }
@@ -113,14 +75,14 @@ static void release(struct disk *disk)
 static uint32_t on_event(void *content, enum sim_disk_event event)
 {
     struct disk *disk = content;
-    uint64_t order;
+    struct sync sync = {.span = SPAN_ALL};
     switch (event) {
     case SIM_DISK_SHUT_DOWN:
-        (void)disk_begin_sync(disk, NULL, &order);
-        disk_finish_sync(disk, NULL, order, true);
-        return cut_power(disk);
+        (void)disk_begin_sync(disk, NULL, &sync);
+        disk_finish_sync(disk, NULL, &sync, true);
+        return power_cut(disk);
     case SIM_DISK_POWER_CUT:
-        return cut_power(disk);
+        return power_cut(disk);
     case SIM_DISK_DISCARDED:
         release(disk);
         break;
@@ -128,33 +90,21 @@ static uint32_t on_event(void *content, enum sim_disk_event event)
     return 0;
 }
 
-/* Flip a bit in one of the files that programs have written, each equally likely. */
-static void corrupt(struct disk *disk)
+static struct disk *disk_new(struct sim_env *env)
 {
-    struct inode *chosen = NULL;
-    uint64_t seen = 0;
-    for (struct inode *inode = disk->inodes; inode; inode = inode->next) {
-        if (inode->names > 0 && inode->allocated_bytes > 0 && inode->durable.page_count > 0 &&
-            sim_random_between(disk->env, 0, seen++) == 0) {
-            chosen = inode;
-        }
-    }
-    if (chosen) {
-        bytes_corrupt(disk, chosen);
-        chosen->corrupted = true;
-    }
-}
-
-const struct disk_mount disk_mounts[DISK_MOUNTS] = {
-    {"/", "/dev/sda1", "ext4", 0x801}, {"/data", "/dev/sdb1", "ext4", 0x811},
-    {"/proc", "proc", "proc", 20},     {"/sys", "sysfs", "sysfs", 21},
-    {"/dev", "udev", "devtmpfs", 22},  {"/dev/shm", "tmpfs", "tmpfs", 23},
-    {"/run", "tmpfs", "tmpfs", 24}};
-
-static struct disk *mount_all(struct disk *disk)
-{
-    for (int i = MOUNT_PROC; i < DISK_MOUNTS; i++) {
-        disk_place(disk, disk_mounts[i].path, disk_new_inode(disk, S_IFDIR | 0755));
+    struct disk *disk = disk_alloc(sizeof *disk);
+    disk->env = env;
+    disk->salt = sim_random_u32(env);
+    TAILQ_INIT(&disk->journal);
+    disk->root = disk->mounts[MOUNT_ROOT] = disk_real_inode(disk, "/", true);
+    assert(disk->root);
+    disk->root->number = 2;
+    disk->root->parent = disk->root;
+    disk->root->names = 1;
+    disk->root->mount = MOUNT_ROOT;
+    for (uint32_t i = MOUNT_DATA; i < DISK_MOUNTS; i++) {
+        disk->mounts[i] = disk_new_inode(disk, S_IFDIR | disk_mounts[i].mode);
+        disk->mounts[i]->mount = i;
     }
     return disk;
 }
@@ -163,20 +113,18 @@ struct disk *disk_of(struct sim_env *env)
 {
     struct sim_outside_disk *outside = sim_outside_disk(env);
     struct disk *disk = outside->content;
-    if (disk) {
-        disk->failed = disk->corrupted = false;
-        if (disk_chance(disk, sim_outside_disk_knobs(env)->corrupt_ppm)) {
-            corrupt(disk);
-        }
-        return mount_all(disk);
+    if (!disk) {
+        disk = disk_new(env);
+        *outside = (struct sim_outside_disk){.content = disk, .event = on_event};
+    } else if (disk_chance(disk, knobs_of(disk)->corrupt_ppm)) {
+        power_corrupt(disk);
     }
-    disk = disk_alloc(sizeof *disk);
-    disk->env = env;
-    disk->root = disk_real_inode(disk, "/", true);
-    assert(disk->root);
-    disk->root->number = 2;
-    disk->root->parent = disk->root;
-    disk->root->names = 1;
-    *outside = (struct sim_outside_disk){.content = disk, .event = on_event};
-    return mount_all(disk);
+    disk->failed = disk->corrupted = false;
+    for (uint32_t i = MOUNT_DATA; i < DISK_MOUNTS; i++) {
+        if (i >= MOUNT_PROC && i <= MOUNT_DEV) {
+            disk_clear(disk, disk->mounts[i]);
+        }
+        disk_place(disk, disk_mounts[i].path, disk->mounts[i]);
+    }
+    return disk;
 }

@@ -1,27 +1,34 @@
 /* A machine's file system: the real one, overlaid with all changes that its programs have made.
  *
  * Changed files are kept in memory, so nothing outlives the supervisor. A change is visible at
- * once, and durable after a sync or 30 s. A power cut loses the others, as the disk's knobs say.
- * The rules are those of ext4:
+ * once. It becomes durable as in ext4 with its default options:
  *
- * 1. A sync of a file covers its bytes, its name, and the folders above it. It covers no other
- * file.
- * 2. A sync of a folder covers the names in it.
- * 3. A rename is atomic. If it replaces a file, the new file's bytes are durable before it is.
- * 4. Only whole sectors of 512 bytes survive of a torn write.
- * 5. A failed sync forgets its changes: they stay visible, but no later sync covers them.
- * 6. A rename is durable once a later change of any name is, unless the knob `survive_any` is set.
+ * 1. Changes of names and truncations enter a journal, and become durable in order.
+ * 2. The journal commits after 5 s, and at each sync that needs it.
+ * 3. Written bytes wait for a sync of their file, or for 30 s. Until then the file does not grow.
+ * 4. If a file replaces another by a rename, or is closed after a truncation to nothing, its bytes
+ *    are durable with the next commit (auto_da_alloc).
+ * 5. A power cut leaves each sector of 512 bytes as it was at some time since its last sync. Of the
+ *    bytes that extend a file, it leaves a prefix.
+ * 6. A failed sync forgets its pages. No later sync covers them, and they may be evicted.
+ *
+ * The knob `survive_any` drops the order in 1 and the prefix in 5, and names then wait for 30 s.
+ * The knob `posix` also drops 4, and a file's sync does not cover its name.
  *
  * Functions that can fail return 0 or -errno. */
 #ifndef NODES_SUPERVISOR_DISK_DISK_H
 #define NODES_SUPERVISOR_DISK_DISK_H
 
 #include <limits.h>
+#include <sys/queue.h>
 #include <sys/stat.h>
 
 #include "sim/host/outside.h"
 
-#define DISK_WRITE_BACK_NS (30 * SIM_S) /* Linux's vm.dirty_expire_centisecs. */
+#define DISK_PAGE 4096
+#define DISK_SECTOR 512
+#define DISK_FILE_BYTES_MAX ((UINT64_C(16) << 40) - DISK_PAGE) /* As in ext4. */
+#define DISK_OWNER 1000 /* The user and group of files that no program has made. */
 
 #define USER_GROUPS_MAX 32
 
@@ -42,8 +49,7 @@ struct thread;
 
 /* Makes the content of an inode on demand, as in /proc and /dev. Either function may be NULL. */
 struct generator {
-    /* A folder updates its entry `name`, or all entries (NULL). A link updates `target` and `jump`.
-     */
+    /* A folder updates its entry `name`, or all (NULL). A link updates `target` and `jump`. */
     void (*refresh)(struct thread *t, struct inode *inode, const char *name);
     long (*open)(struct thread *t, struct inode *inode, int flags); /* Returns a descriptor. */
 };
@@ -63,77 +69,132 @@ struct disk_mount {
     const char *source;
     const char *type;
     dev_t device;
+    long magic; /* Of statfs(). */
+    mode_t mode;
 };
 extern const struct disk_mount disk_mounts[DISK_MOUNTS];
 
+struct span {
+    uint64_t begin;
+    uint64_t end; /* Excluded. */
+};
+#define SPAN_ALL ((struct span){0, UINT64_MAX})
+
 struct entry {
-    char *name;
+    struct entry *next;
     struct inode *inode; /* NULL: it hides a real file that was removed. */
+    uint64_t position;   /* In a listing; 0 and 1 are those of "." and "..". */
+    char name[];
 };
 
-/* What a power cut leaves of a file. */
-struct image {
-    uint8_t **pages; /* NULL: zeros. */
-    size_t page_count;
-    uint64_t size_bytes;
+/* An extended attribute. */
+struct attribute {
+    struct attribute *next;
+    char name[XATTR_NAME_MAX + 1];
+    size_t size_bytes;
+    uint8_t value[];
 };
 
+/* How programs have mapped a file that they may change. */
+enum mapped { MAPPED_NOT, MAPPED_READABLE, MAPPED_WRITABLE };
+
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): ordered by topic. */
 struct inode {
-    struct inode *next; /* All of the disk. */
-    struct inode **link;
+    LIST_ENTRY(inode) of_disk;
     uint64_t number;
     mode_t mode;
-    uint32_t names;       /* Entries that name it. */
-    uint32_t opens;       /* Open files. */
-    uint32_t holds;       /* Those, and name changes that can bring it back. */
-    struct inode *parent; /* Where it got its last name. Folders are never released. */
-    char *name;
-    char *real;        /* The path of the real file that shows through; NULL: none. */
-    bool is_open;      /* Changes go to the real file. */
-    bool is_undated;   /* Real files in it show no time: it depends on when they were installed. */
-    char *target;      /* Of a symbolic link. */
-    uint32_t device;   /* Of a device: its minor number. */
-    uint64_t mtime_ns; /* On the wall clock. */
-    struct lock *locks;
     uid_t user;
     gid_t group;
+    uint32_t mount;
+    uint32_t names;       /* Entries that name it. */
+    uint32_t opens;       /* Open files. */
+    uint32_t holds;       /* Those, and records of the journal that can bring it back. */
+    struct inode *parent; /* Where it got its last name. Folders are never released. */
+    char *name;
+    char *real;       /* The path of the real file that shows through; NULL: none. */
+    bool is_open;     /* Changes go to the real file. */
+    bool is_mounted;  /* It shows at another path than its real one. */
+    bool is_lenient;  /* Its mode is a real file's: all may read it, and its owner may write. */
+    bool is_linkable; /* It has no name yet (O_TMPFILE). */
+    bool was_read;    /* The watcher of real files knows it. */
+    char *target;     /* Of a symbolic link. */
+    uint32_t device;  /* Of a device: its number, or only the minor one if the major is 1. */
+    struct timespec accessed, modified, changed, born;
+    struct attribute *attributes;
+    struct lock *locks;
+    LIST_HEAD(, file_watch) watches;
     const struct generator *generator;
     uint64_t key;       /* For the generator. */
     struct inode *jump; /* Where a generated link leads, whatever its target says. */
     void *pipe;         /* Of a named pipe that is open. */
+    uint32_t records;   /* In the journal. */
+    uint32_t resizes;   /* Those that change its bytes. */
+    struct {
+        uint64_t name, bytes, entries;
+    } needed; /* The last partial commit that covered each. */
     /* Of a folder. */
-    struct entry *entries; /* Sorted by name. */
-    size_t entry_count;
-    bool listed; /* `entries` has all real files. */
+    struct entry **buckets;
+    uint32_t bucket_bits;
+    uint32_t entry_count;
+    uint32_t folder_count;
+    bool listed; /* It has entries for all real files. */
     /* Of a regular file. */
-    int file; /* The supervisor's descriptor for its bytes; -1: none yet. */
+    int file;          /* The real file, or a copy in memory that programs map; -1: none yet. */
+    ino_t file_number; /* Of that copy. */
+    enum mapped mapped;
+    uint32_t mapper; /* The number of the open file that was mapped last. */
+    uint32_t seals;
     uint64_t size_bytes;
-    uint64_t allocated_bytes; /* Without a hole at the end. */
-    uint64_t counted_bytes;   /* Its share of the disk's `used_bytes`. */
-    struct image durable;
-    struct change *changes; /* Not durable; the oldest first. */
-    struct change *last_change;
-    uint64_t dirtied_ns; /* When it first differed from `durable`. */
-    bool differs;        /* It may differ from `durable`. */
-    bool mapped;         /* Programs may change it without a system call. */
-    bool corrupted;      /* A fault has flipped one of its bits. */
+    uint64_t durable_bytes; /* Its size after a power cut. */
+    struct chunk **chunks;  /* Its pages. */
+    size_t chunk_count;
+    uint64_t page_count; /* That are written or reserved. */
+    struct {
+        uint64_t space_bytes, memory_bytes;
+    } own, counted; /* Its share of the disk's totals is 0 once it is removed and closed. */
+    TAILQ_HEAD(, change) changes; /* Not durable; the oldest first. */
+    LIST_ENTRY(inode) of_dirty;
+    bool is_dirty;       /* It is in that list. */
+    uint64_t dirtied_ns; /* On the node's monotonic clock. */
+    uint64_t written_ns; /* In the run's time; 0: not since the last power cut. */
+    uint64_t synced_ns;
+    uint32_t errors;      /* Failed syncs, */
+    uint32_t errors_seen; /* and how many of them any program has been told of. */
+    bool evicts;          /* The pages that a sync failed to write leave the cache soon. */
+    bool was_emptied;     /* By a truncation, and has not been closed since. */
+    bool corrupted;       /* A fault has flipped one of its bits. */
 };
 
 struct disk {
     struct sim_env *env;
-    struct thread *caller; /* Of the current walk. */
     struct inode *root;
-    struct inode *inodes;
-    struct renaming *renamings; /* Changes of names that are not durable; the newest first. */
+    struct inode *mounts[DISK_MOUNTS];
+    LIST_HEAD(, inode) inodes;
+    LIST_HEAD(, inode) dirty;            /* Files that are mapped or may have changes. */
+    TAILQ_HEAD(journal, record) journal; /* The oldest first. */
     uint64_t numbers;
-    uint64_t order; /* Counts changes. */
-    uint64_t used_bytes;
-    uint64_t unsynced_bytes;
+    uint64_t order;          /* Counts changes. */
+    uint64_t salt;           /* Decides the order of listings. */
+    uint64_t space_bytes;    /* Taken of the disk's capacity. */
+    uint64_t used_bytes;     /* Of the supervisor's memory. */
+    uint64_t unsynced_bytes; /* That programs have written. */
+    uint64_t change_bytes;   /* The memory that holds those. */
     uint64_t written_back_ns;
     uint64_t wall_ns; /* For the times of files; the machine sets it. */
+    uint32_t told;    /* Damaged files of the current power cut. */
     bool failed;      /* A call has failed because of a fault, and the node has not been told. */
     bool corrupted;   /* A corrupted file has been mapped since the latest boot. */
 };
+
+static inline bool disk_stores(const struct inode *inode)
+{
+    return inode->mount <= MOUNT_DATA && !inode->is_open;
+}
+
+static inline struct timespec disk_time(const struct disk *disk)
+{
+    return (struct timespec){(time_t)(disk->wall_ns / SIM_S), (long)(disk->wall_ns % SIM_S)};
+}
 
 /* Zeroed; asserts that there is memory. */
 void *disk_alloc(size_t size_bytes);
@@ -144,86 +205,121 @@ char *disk_copy_text(const char *text);
 
 /* The node's disk, as its last incarnation left it. The world releases it. */
 struct disk *disk_of(struct sim_env *env);
-
-/* Make durable what has waited for 30 s. Cheap enough to call at every event. */
-void disk_write_back(struct disk *disk);
-
-/* Begin a sync of an inode, or of everything (NULL). Returns the bytes to write; `*order` names the
- * changes that it covers. */
-uint64_t disk_begin_sync(struct disk *disk, struct inode *inode, uint64_t *order);
-void disk_finish_sync(struct disk *disk, struct inode *inode, uint64_t order, bool ok);
-
-/* May `grows_bytes` more be written? This is where faults of the disk strike. */
-long disk_admit(struct disk *disk, uint64_t grows_bytes);
-
 bool disk_chance(struct disk *disk, uint32_t ppm);
+uint64_t disk_capacity_bytes(const struct disk *disk);
+uint64_t disk_free_bytes(const struct disk *disk);
+
+/* ---- sync.c -------------------------------------------------------------------------------- */
+
+struct sync {
+    struct span span;
+    bool data_only; /* As fdatasync(). */
+    uint64_t order; /* Of the last change that it covers; set when it begins. */
+};
+/* Begin a sync of an inode, or of everything (NULL). Returns the bytes to write. */
+uint64_t disk_begin_sync(struct disk *disk, struct inode *inode, struct sync *sync);
+void disk_finish_sync(struct disk *disk, struct inode *inode, const struct sync *sync, bool ok);
+/* Send bytes to the disk without waiting: they are durable with the journal's next commit. */
+void disk_start_writing(struct disk *disk, struct inode *inode, struct span span);
+/* Make durable what has waited long enough. Cheap enough to call at every event. */
+void disk_write_back(struct disk *disk);
 
 /* ---- tree.c -------------------------------------------------------------------------------- */
 
 /* An inode without a name, which its first disk_drop() releases unless it gets one. */
 struct inode *disk_new_inode(struct disk *disk, mode_t mode);
-/* One that shows a real file; NULL if there is none. */
-struct inode *disk_real_inode(struct disk *disk, const char *real, bool follow);
 void disk_hold(struct inode *inode);
 void disk_drop(struct disk *disk, struct inode *inode);
-void disk_free_inode(struct disk *disk, struct inode *inode);
 
 struct inode *disk_child(struct disk *disk, struct inode *folder, const char *name);
-void disk_list(struct disk *disk, struct inode *folder); /* Complete its `entries`. */
+/* The first entry at or after `position`, or NULL. */
+const struct entry *disk_list(struct disk *disk, struct inode *folder, uint64_t position);
 /* Point a name at an inode or at nothing, durably. */
 void disk_set_entry(struct disk *disk, struct inode *folder, const char *name, struct inode *inode);
+void disk_clear(struct disk *disk, struct inode *folder); /* Remove all below it, durably. */
 
-void disk_clear(struct disk *disk, struct inode *folder);
-bool disk_permits(const struct credentials *user, const struct inode *inode, int access);
-long disk_read(struct disk *disk, struct inode *inode, uint64_t offset, void *data,
-               size_t size_bytes);
+/* ---- real.c -------------------------------------------------------------------------------- */
+
+/* An inode that shows a real file; NULL if there is none. */
+struct inode *disk_real_inode(struct disk *disk, const char *real, bool follow);
+
+/* ---- walk.c -------------------------------------------------------------------------------- */
+
+bool disk_in_group(const struct credentials *user, gid_t group);
+bool disk_owns(const struct credentials *user, const struct inode *inode);
+bool disk_permits(const struct credentials *user, const struct inode *inode, int access); /* R_OK */
 
 struct place {
     struct inode *folder;
     char name[NAME_MAX + 1];
-    struct inode *inode; /* NULL: the folder has no such name. */
+    struct inode *inode;            /* NULL: the folder has no such name. */
+    bool has_slash;                 /* The path ends with one. */
+    const struct credentials *user; /* Who walked there. */
 };
-/* `follow`: also a symbolic link at the end. */
+
+/* What a walk does with a symbolic link at the end of its path. */
+enum last_link {
+    LINK_FOLLOWED,
+    LINK_KEPT,  /* Unless a slash follows. */
+    LINK_NAMED, /* Always kept: the call changes the name. */
+};
+
+struct walk {
+    struct disk *disk;
+    struct thread *caller; /* For generators; NULL: they do not run. */
+    const struct credentials *user;
+    struct inode *root;
+    uint64_t resolve; /* RESOLVE_* of openat2(). */
+    uint32_t links;   /* Followed so far. */
+};
+long disk_walk_as(struct walk *walk, struct inode *from, const char *path, enum last_link last,
+                  struct place *place);
+/* The same for the supervisor itself. */
 long disk_walk(struct disk *disk, struct inode *from, const char *path, bool follow,
                struct place *place);
+/* False if only the end of the path fits. */
+bool disk_path_below(const struct inode *root, const struct inode *inode, char path[PATH_MAX]);
 void disk_path(const struct inode *inode, char path[PATH_MAX]);
-
 /* Put an inode at an absolute path, durably, and create the folders above it. */
 void disk_place(struct disk *disk, const char *path, struct inode *inode);
 
-/* ---- names.c: changes of names, which become durable later ----------------------------------- */
+/* ---- names.c: changes of names, if the place's user may make them ---------------------------- */
 
+/* An inode without a name, owned as if the user had created it in the folder. */
+struct inode *disk_new_inode_in(struct disk *disk, const struct inode *folder,
+                                const struct credentials *user, mode_t mode);
 /* Sets `place->inode`. `target`: of a symbolic link. */
 long disk_create(struct disk *disk, struct place *place, mode_t mode, const char *target);
 long disk_link(struct disk *disk, const struct place *place, struct inode *inode);
-long disk_remove(struct disk *disk, const struct place *place);
-long disk_rename(struct disk *disk, const struct place *from, const struct place *to);
+long disk_remove(struct disk *disk, const struct place *place, bool is_folder);
+long disk_rename(struct disk *disk, const struct place *from, const struct place *to,
+                 unsigned flags);
 
-/* Make durable the changes up to `order` that a sync of `inode` covers (NULL: all). */
-void names_sync(struct disk *disk, const struct inode *inode, uint64_t order);
-void names_write_back(struct disk *disk, uint64_t before_ns);
-uint32_t names_cut_power(struct disk *disk);
+/* ---- bytes.c: the content of regular files --------------------------------------------------- */
 
-/* ---- bytes.c: the content of regular files -----------------------------------------------------
- */
-
-/* The descriptor that holds its bytes, or -errno. `writes`: a real file is copied first. */
-int disk_file(struct disk *disk, struct inode *inode, bool writes);
+/* Prepare for reading, or also for changes, for which a real file is copied. */
+long disk_open(struct disk *disk, struct inode *inode, bool writes);
 uint64_t disk_size(struct inode *inode);
+/* These two return the count of bytes. A write that fills the disk is short. */
+long disk_read(struct disk *disk, struct inode *inode, uint64_t offset, void *data,
+               size_t size_bytes);
 long disk_write(struct disk *disk, struct inode *inode, uint64_t offset, const void *data,
                 size_t size_bytes);
 long disk_truncate(struct disk *disk, struct inode *inode, uint64_t size_bytes);
-long disk_allocate(struct disk *disk, struct inode *inode, uint64_t end, bool keep_size);
+long disk_reserve(struct disk *disk, struct inode *inode, struct span span);
+long disk_punch(struct disk *disk, struct inode *inode, struct span span);
+/* The next offset in data or in a hole, or else the file's size. */
+uint64_t disk_seek(struct disk *disk, struct inode *inode, uint64_t offset, bool data);
 /* A regular file with a durable text. */
 struct inode *disk_text_inode(struct disk *disk, const char *text, size_t size_bytes);
 void disk_recount(struct disk *disk, struct inode *inode);
 
-/* Turn stores into a mapping into changes. Returns the bytes of all changes. */
-uint64_t bytes_collect(struct disk *disk, struct inode *inode);
-/* Make durable the changes up to `order`; if not `ok`, each only by chance. */
-void bytes_sync(struct disk *disk, struct inode *inode, uint64_t order, bool ok);
-uint32_t bytes_cut_power(struct disk *disk, struct inode *inode);
-void bytes_corrupt(struct disk *disk, struct inode *inode);
-void bytes_release(struct disk *disk, struct inode *inode);
+/* ---- mapped.c ------------------------------------------------------------------------------ */
+
+/* A descriptor of the supervisor through which the file can be mapped or executed, or -errno. */
+int disk_file(struct disk *disk, struct inode *inode, bool writes);
+void disk_note_mapping(struct disk *disk, struct inode *inode, enum mapped mapped);
+/* Drop from the cache the pages that a sync has failed to write. */
+void disk_evict(struct disk *disk, struct inode *inode);
 
 #endif

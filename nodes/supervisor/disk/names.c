@@ -1,114 +1,21 @@
-/* Creating, renaming and removing files. Each such change is kept until it is durable, so that a
- * power cut can undo it. In an open folder it is made on the real file system instead. */
-#include "nodes/supervisor/disk/disk.h"
+/* Creating, renaming and removing files. Errors are found in the same order as in Linux. */
+#include "nodes/supervisor/disk/disk_internal.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
-
-/* One change: it gives `subject` a name, takes one away, or both. */
-struct renaming {
-    struct renaming *older;
-    uint64_t order;
-    uint64_t at_ns;
-    struct inode *subject;
-    struct place from; /* Without a folder: none. `inode` is what the name meant before. */
-    struct place to;
-    bool durable;
-};
-
-static void change_names(struct disk *disk, struct inode *subject, const struct place *from,
-                         const struct place *to)
+static void set_name(struct disk *disk, const struct place *place, struct inode *inode)
 {
-    struct renaming *renaming = disk_alloc(sizeof *renaming);
-    *renaming = (struct renaming){.older = disk->renamings,
-                                  .order = ++disk->order,
-                                  .at_ns = sim_monotonic_ns(disk->env),
-                                  .subject = subject,
-                                  .durable = (to ? to : from)->folder->is_open};
-    disk->renamings = renaming;
-    disk_hold(subject);
-    if (to) {
-        renaming->to = *to;
-        disk_hold(to->inode);
-        disk_set_entry(disk, to->folder, to->name, subject);
-        to->folder->mtime_ns = disk->wall_ns;
-    }
-    if (from) {
-        renaming->from = *from;
-        disk_set_entry(disk, from->folder, from->name, NULL);
-        from->folder->mtime_ns = disk->wall_ns;
-    }
-}
-
-static bool real_path(const struct place *place, char path[PATH_MAX])
-{
-    return snprintf(path, PATH_MAX, "%s/%s", place->folder->real, place->name) < PATH_MAX;
-}
-
-static long create_real(struct disk *disk, struct place *place, mode_t mode, const char *target)
-{
-    char path[PATH_MAX];
-    if (!real_path(place, path)) {
-        return -ENAMETOOLONG;
-    }
-    if ((S_ISDIR(mode)   ? mkdir(path, mode & 0777)
-         : S_ISLNK(mode) ? symlink(target, path)
-                         : mknod(path, S_IFREG | (mode & 0777), 0)) != 0 &&
-        errno != EEXIST) {
-        return -errno;
-    }
-    place->inode = disk_child(disk, place->folder, place->name);
-    return place->inode ? 0 : -ENOENT;
-}
-
-long disk_create(struct disk *disk, struct place *place, mode_t mode, const char *target)
-{
+    place->folder->modified = place->folder->changed = disk_time(disk);
     if (place->inode) {
-        return -EEXIST;
+        place->inode->changed = disk_time(disk);
     }
-    if (place->folder->names == 0) {
-        return -ENOENT;
+    if (inode) {
+        inode->changed = disk_time(disk);
     }
-    if (place->folder->is_open && !S_ISSOCK(mode)) {
-        return create_real(disk, place, mode, target);
-    }
-    const long error = S_ISDIR(mode) ? disk_admit(disk, 1) : 0;
-    if (error == 0) {
-        struct inode *inode = disk_new_inode(disk, mode);
-        inode->target = target ? disk_copy_text(target) : NULL;
-        change_names(disk, inode, NULL, place);
-        place->inode = inode;
-    }
-    return error;
+    disk_set_entry(disk, place->folder, place->name, inode);
 }
 
-long disk_link(struct disk *disk, const struct place *place, struct inode *inode)
+static struct name name_of(const struct place *place)
 {
-    if (place->inode) {
-        return -EEXIST;
-    }
-    if (S_ISDIR(inode->mode) || place->folder->is_open || inode->is_open) {
-        return -EPERM;
-    }
-    change_names(disk, inode, NULL, place);
-    return 0;
-}
-
-static bool has_files(struct disk *disk, struct inode *folder)
-{
-    if (!S_ISDIR(folder->mode)) { /* Listing a real link would follow it. */
-        return false;
-    }
-    disk_list(disk, folder);
-    for (size_t i = 0; i < folder->entry_count; i++) {
-        if (folder->entries[i].inode) {
-            return true;
-        }
-    }
-    return false;
+    return (struct name){place->folder, (char *)place->name};
 }
 
 static bool is_dots(const struct place *place)
@@ -116,164 +23,198 @@ static bool is_dots(const struct place *place)
     return strcmp(place->name, ".") == 0 || strcmp(place->name, "..") == 0;
 }
 
-long disk_remove(struct disk *disk, const struct place *place)
+/* Files can move between the two mounts of the disk, because one journal serves both. */
+static bool crosses_devices(const struct inode *a, const struct inode *b)
 {
-    if (is_dots(place)) {
-        return -EINVAL;
+    return a->mount != b->mount && (a->mount > MOUNT_DATA || b->mount > MOUNT_DATA);
+}
+
+static long may_change(const struct place *place)
+{
+    const struct inode *folder = place->folder;
+    if (folder->names == 0 || (folder->mount == MOUNT_PROC && !place->inode)) {
+        return -ENOENT;
     }
-    if (has_files(disk, place->inode)) {
-        return -ENOTEMPTY;
+    return folder->mount != MOUNT_PROC && folder->mount != MOUNT_SYS &&
+                   disk_permits(place->user, folder, W_OK | X_OK)
+               ? 0
+               : -EACCES;
+}
+
+static long may_create(const struct place *place, bool is_folder)
+{
+    return place->inode ? -EEXIST : place->has_slash && !is_folder ? -ENOENT : may_change(place);
+}
+
+static long may_remove(const struct disk *disk, const struct place *place, bool is_folder)
+{
+    const long error = may_change(place);
+    if (error) {
+        return error;
+    }
+    if (place->folder->mode & S_ISVTX && !disk_owns(place->user, place->inode) &&
+        !disk_owns(place->user, place->folder)) {
+        return -EPERM;
+    }
+    if (S_ISDIR(place->inode->mode) != is_folder) {
+        return is_folder ? -ENOTDIR : -EISDIR;
+    }
+    return disk->mounts[place->inode->mount] == place->inode ? -EBUSY : 0;
+}
+
+static bool has_files(struct disk *disk, struct inode *inode)
+{
+    return inode && S_ISDIR(inode->mode) && disk_list(disk, inode, 0);
+}
+
+struct inode *disk_new_inode_in(struct disk *disk, const struct inode *folder,
+                                const struct credentials *user, mode_t mode)
+{
+    struct inode *inode = disk_new_inode(disk, mode | (S_ISDIR(mode) ? folder->mode & S_ISGID : 0));
+    inode->mount = folder->mount;
+    inode->user = user->id;
+    inode->group = folder->mode & S_ISGID ? folder->group : user->group;
+    return inode;
+}
+
+static void add_name(struct disk *disk, const struct place *place, struct inode *inode)
+{
+    journal_add(disk, (struct record){.subject = inode, .to = name_of(place)});
+    set_name(disk, place, inode);
+    inode->is_linkable = false;
+}
+
+long disk_create(struct disk *disk, struct place *place, mode_t mode, const char *target)
+{
+    long error = may_create(place, S_ISDIR(mode));
+    error = !error && S_ISDIR(mode) ? disk_admit(disk, place->folder, 1) : error;
+    if (error) {
+        return error;
+    }
+    if (place->folder->is_open && (S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode))) {
+        return real_create(disk, place, mode, target);
+    }
+    struct inode *inode = disk_new_inode_in(disk, place->folder, place->user, mode);
+    inode->target = target ? disk_copy_text(target) : NULL;
+    add_name(disk, place, inode);
+    place->inode = inode;
+    return 0;
+}
+
+long disk_link(struct disk *disk, const struct place *place, struct inode *inode)
+{
+    const long error = may_create(place, false);
+    if (error || crosses_devices(inode, place->folder)) {
+        return error ? error : -EXDEV;
+    }
+    if (S_ISDIR(inode->mode) || place->folder->is_open || inode->is_open) {
+        return -EPERM;
+    }
+    if (inode->names == 0 && !inode->is_linkable) {
+        return -ENOENT;
+    }
+    add_name(disk, place, inode);
+    return 0;
+}
+
+long disk_remove(struct disk *disk, const struct place *place, bool is_folder)
+{
+    if (!place->inode) {
+        return -ENOENT;
+    }
+    if (!is_folder && (is_dots(place) || place->has_slash)) {
+        return S_ISDIR(place->inode->mode) ? -EISDIR : -ENOTDIR;
+    }
+    if (is_dots(place)) {
+        return place->name[1] ? -ENOTEMPTY : -EINVAL;
+    }
+    const long error = may_remove(disk, place, is_folder);
+    if (error || has_files(disk, place->inode)) {
+        return error ? error : -ENOTEMPTY;
     }
     if (place->folder->is_open && place->inode->real && remove(place->inode->real) != 0) {
         return -errno;
     }
-    change_names(disk, place->inode, place, NULL);
+    journal_add(disk, (struct record){.subject = place->inode, .from = name_of(place)});
+    set_name(disk, place, NULL);
     return 0;
 }
 
-static long rename_real(const struct place *from, const struct place *to)
-{
-    char path[PATH_MAX];
-    /* The inodes within a folder hold its real path, so programs must copy it. */
-    if (!from->folder->is_open || !to->folder->is_open || !from->inode->real ||
-        S_ISDIR(from->inode->mode)) {
-        return -EXDEV;
-    }
-    if (!real_path(to, path)) {
-        return -ENAMETOOLONG;
-    }
-    if (rename(from->inode->real, path) != 0) {
-        return -errno;
-    }
-    free(from->inode->real);
-    from->inode->real = disk_copy_text(path);
-    return 0;
-}
-
-long disk_rename(struct disk *disk, const struct place *from, const struct place *to)
-{
-    if (is_dots(from) || is_dots(to)) {
-        return -EBUSY;
-    }
-    if (from->inode == to->inode) {
-        return 0;
-    }
-    for (const struct inode *above = to->folder; above->name; above = above->parent) {
-        if (above == from->inode) {
-            return -EINVAL;
-        }
-    }
-    if (to->inode && S_ISDIR(to->inode->mode) != S_ISDIR(from->inode->mode)) {
-        return S_ISDIR(to->inode->mode) ? -EISDIR : -ENOTDIR;
-    }
-    if (to->inode && has_files(disk, to->inode)) {
-        return -ENOTEMPTY;
-    }
-    const long error = from->folder->is_open || to->folder->is_open ? rename_real(from, to) : 0;
-    if (error == 0) {
-        change_names(disk, from->inode, from, to);
-    }
-    return error;
-}
-
-/* ---- Durability ---------------------------------------------------------------------------- */
-
-static bool same_name(const struct place *a, const struct place *b)
-{
-    return a->folder && a->folder == b->folder && strcmp(a->name, b->name) == 0;
-}
+/* ---- Renames ------------------------------------------------------------------------------- */
 
 static bool is_within(const struct inode *inode, const struct inode *folder)
 {
-    while (inode && inode != folder && inode->name) {
+    while (inode != folder && inode->name) {
         inode = inode->parent;
     }
     return inode == folder;
 }
 
-/* Can `newer` be durable only if `older` is? */
-static bool builds_on(const struct renaming *newer, const struct renaming *older)
+static long check_paths(const struct place *from, const struct place *to, unsigned flags)
 {
-    const struct inode *emptied = older->from.folder;
-    return newer->subject == older->subject || same_name(&newer->to, &older->from) ||
-           same_name(&newer->to, &older->to) || is_within(newer->to.folder, older->subject) ||
-           (emptied && (emptied == newer->subject || emptied == newer->to.inode));
+    const bool swaps = flags & RENAME_EXCHANGE;
+    if (crosses_devices(from->folder, to->folder)) {
+        return -EXDEV;
+    }
+    if (is_dots(from) || is_dots(to)) {
+        return -EBUSY;
+    }
+    if (!from->inode || (swaps && !to->inode)) {
+        return -ENOENT;
+    }
+    if (flags & RENAME_NOREPLACE && to->inode) {
+        return -EEXIST;
+    }
+    if ((from->has_slash && !S_ISDIR(from->inode->mode)) ||
+        (to->has_slash && !S_ISDIR((swaps ? to : from)->inode->mode))) {
+        return -ENOTDIR;
+    }
+    if (is_within(to->folder, from->inode) || (swaps && to->folder->is_open)) {
+        return -EINVAL;
+    }
+    return !to->inode || !is_within(from->folder, to->inode) ? 0 : swaps ? -EINVAL : -ENOTEMPTY;
 }
 
-static void forget(struct disk *disk, struct renaming **link)
+static long may_rename(struct disk *disk, const struct place *from, const struct place *to,
+                       bool swaps)
 {
-    struct renaming *renaming = *link;
-    *link = renaming->older;
-    disk_drop(disk, renaming->to.inode);
-    disk_drop(disk, renaming->subject);
-    free(renaming);
+    const bool is_folder = S_ISDIR(from->inode->mode);
+    long error = may_remove(disk, from, is_folder);
+    if (!error) {
+        error = to->inode ? may_remove(disk, to, swaps ? S_ISDIR(to->inode->mode) : is_folder)
+                          : may_change(to);
+    }
+    if (!error && is_folder && from->folder != to->folder &&
+        !disk_permits(from->user, from->inode, W_OK)) {
+        return -EACCES;
+    }
+    return !error && !swaps && has_files(disk, to->inode) ? -ENOTEMPTY : error;
 }
 
-/* Forget the changes that are marked as durable, and all that they build on. A journal commits
- * all older changes as well. */
-static void commit(struct disk *disk)
+long disk_rename(struct disk *disk, const struct place *from, const struct place *to,
+                 unsigned flags)
 {
-    const bool has_journal = !sim_outside_disk_knobs(disk->env)->survive_any;
-    for (struct renaming **link = &disk->renamings; *link;) {
-        struct renaming *renaming = *link;
-        if (!renaming->durable) {
-            link = &renaming->older;
-            continue;
-        }
-        const struct place *place = renaming->to.folder ? &renaming->to : &renaming->from;
-        const bool in_order = has_journal && !place->folder->is_open;
-        for (struct renaming *older = renaming->older; older; older = older->older) {
-            older->durable = older->durable || in_order || builds_on(renaming, older);
-        }
-        if (renaming->from.folder && renaming->to.inode) {
-            bytes_sync(disk, renaming->subject, renaming->order, true);
-        }
-        forget(disk, link);
+    const bool swaps = flags & RENAME_EXCHANGE;
+    long error = check_paths(from, to, flags);
+    if (error || from->inode == to->inode) {
+        return error;
     }
-}
-
-void names_sync(struct disk *disk, const struct inode *inode, uint64_t order)
-{
-    for (struct renaming *each = disk->renamings; each; each = each->older) {
-        const bool covered = !inode || each->from.folder == inode || each->to.folder == inode ||
-                             is_within(inode, each->subject);
-        each->durable |= covered && each->order <= order;
+    error = may_rename(disk, from, to, swaps);
+    error =
+        !error && (from->folder->is_open || to->folder->is_open) ? real_rename(from, to) : error;
+    if (error) {
+        return error;
     }
-    commit(disk);
-}
-
-void names_write_back(struct disk *disk, uint64_t before_ns)
-{
-    for (struct renaming *each = disk->renamings; each; each = each->older) {
-        each->durable |= each->at_ns <= before_ns;
+    struct record record = {
+        .subject = from->inode, .from = name_of(from), .to = name_of(to), .replaced = to->inode};
+    if (to->inode && !swaps && !knobs_of(disk)->posix) { /* Rule 4. */
+        mapped_collect(disk, from->inode, SPAN_ALL);
+        record.flushed = SPAN_ALL;
     }
-    commit(disk);
-}
-
-uint32_t names_cut_power(struct disk *disk)
-{
-    /* The file system's journal keeps their order, so only the oldest can survive. */
-    uint32_t lost = 0;
-    for (const struct renaming *each = disk->renamings; each; each = each->older) {
-        lost++;
-    }
-    while (lost > 0 && disk_chance(disk, sim_outside_disk_knobs(disk->env)->survive_ppm)) {
-        lost--;
-    }
-    uint32_t newer = 0;
-    for (struct renaming *each = disk->renamings; each; each = each->older) {
-        each->durable |= newer++ >= lost;
-    }
-    commit(disk);
-    for (lost = 0; disk->renamings; lost++) {
-        const struct renaming *undone = disk->renamings;
-        if (undone->to.folder) {
-            disk_set_entry(disk, undone->to.folder, undone->to.name, undone->to.inode);
-        }
-        if (undone->from.folder) {
-            disk_set_entry(disk, undone->from.folder, undone->from.name, undone->subject);
-        }
-        forget(disk, &disk->renamings);
-    }
-    return lost;
+    journal_add(disk, record);
+    disk_hold(to->inode);
+    set_name(disk, to, from->inode);
+    set_name(disk, from, swaps ? to->inode : NULL);
+    disk_drop(disk, to->inode);
+    return 0;
 }

@@ -1,115 +1,146 @@
-/* Open files of the file system: reading, writing, listing and syncing them. */
-#include "nodes/supervisor/kernel.h"
+/* Open files of the file system: reading, writing, resizing and listing them. */
+#include "nodes/supervisor/files/files_internal.h"
 
 #include <dirent.h>
-#include <linux/magic.h>
-#include <sys/statfs.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
-/* ---- Syncs --------------------------------------------------------------------------------- */
+#define MINOR_FULL 7
+#define DAY_S 86400
 
-long sync_begin(struct thread *t, struct inode *inode, long result)
+static bool is_after(struct timespec a, struct timespec b)
 {
-    struct machine *m = t->machine;
-    t->result = result;
-    t->synced = inode;
-    disk_hold(inode);
-    t->sync_token = ++m->order;
-    sim_outside_sync(m->env, t->sync_token, disk_begin_sync(m->disk, inode, &t->order));
-    return call_wait(t, WAIT_SYNC);
+    return a.tv_sec != b.tv_sec ? a.tv_sec > b.tv_sec : a.tv_nsec > b.tv_nsec;
 }
 
-void sync_finish(struct machine *m, uint64_t token, bool ok)
+/* As with the mount option "relatime". */
+static void inode_note_access(const struct thread *t, const struct file *file)
 {
-    for (uint32_t i = 0; i < m->thread_count; i++) {
-        struct thread *t = m->threads[i];
-        if (t->wait == WAIT_SYNC && t->sync_token == token) {
-            disk_finish_sync(m->disk, t->synced, t->order, ok);
-            call_finish(t, ok ? t->result : -EIO);
-        }
+    struct inode *inode = file->inode;
+    const struct timespec now = disk_time(t->machine->disk);
+    if (!(file->flags & O_NOATIME) && (!is_after(inode->accessed, inode->modified) ||
+                                       !is_after(inode->accessed, inode->changed) ||
+                                       inode->accessed.tv_sec <= now.tv_sec - DAY_S)) {
+        inode->accessed = now;
     }
+    notify_inode(t->machine, inode, IN_ACCESS);
 }
 
-static long on_fsync(struct thread *t)
+void inode_drop_privileges(struct inode *inode)
 {
-    const struct file *file = first_file(t);
-    if (!file || !file->inode || S_ISCHR(file->inode->mode)) {
-        return file ? -EINVAL : -EBADF;
+    inode->mode &= ~(mode_t)(S_ISUID | (inode->mode & S_IXGRP ? S_ISGID : 0));
+}
+
+static void note_change(const struct thread *t, struct inode *inode)
+{
+    if (t->process->user.id != 0) {
+        inode_drop_privileges(inode);
     }
-    return sync_begin(t, file->inode, 0);
+    notify_inode(t->machine, inode, IN_MODIFY);
 }
 
-static long on_sync(struct thread *t)
+static long check_size(struct thread *t, uint64_t size_bytes)
 {
-    return sync_begin(t, NULL, 0);
+    if (size_bytes > t->process->limits[RLIMIT_FSIZE].rlim_cur) {
+        signal_self(t, SIGXFSZ);
+        return -EFBIG;
+    }
+    return 0;
 }
 
 /* ---- Bytes --------------------------------------------------------------------------------- */
 
-static long read_device(struct thread *t, const struct inode *inode, struct transfer *transfer)
+static bool is_misaligned(const struct file *file, const struct transfer *transfer, uint64_t offset)
 {
-    const size_t size_bytes = sim_min(transfer->size_bytes, TRANSFER_BYTES);
-    if (inode->device == DEVICE_NULL) {
+    if (!(file->flags & O_DIRECT) || !disk_stores(file->inode)) {
+        return false;
+    }
+    for (size_t i = 0; i < transfer->part_count; i++) {
+        offset |= transfer->parts[i].iov_len |
+                  (transfer->is_own ? 0 : (uintptr_t)transfer->parts[i].iov_base);
+    }
+    return transfer->size_bytes > 0 && offset % DISK_SECTOR != 0;
+}
+
+static long read_device(struct machine *m, const struct inode *inode, size_t size_bytes)
+{
+    if (minor(inode->device) == DEVICE_NULL) {
         return 0;
     }
-    if (inode->device == DEVICE_ZERO) {
-        memset(t->machine->buffer, 0, size_bytes);
+    if (minor(inode->device) < DEVICE_RANDOM) {
+        memset(m->buffer, 0, size_bytes);
     } else {
-        random_fill(t->machine, t->machine->buffer, size_bytes);
+        random_fill(m, m->buffer, size_bytes);
     }
-    return transfer_give(t, transfer, t->machine->buffer, size_bytes);
+    return (long)size_bytes;
 }
 
 static long read_inode(struct thread *t, struct file *file, struct transfer *transfer)
 {
     struct machine *m = t->machine;
-    if (!S_ISREG(file->inode->mode)) {
-        return S_ISDIR(file->inode->mode) ? -EISDIR : read_device(t, file->inode, transfer);
-    }
+    struct inode *inode = file->inode;
     const uint64_t offset = transfer->offset < 0 ? file->offset : (uint64_t)transfer->offset;
-    const int real = disk_file(m->disk, file->inode, false);
-    m->disk->failed |= file->inode->corrupted;
-    while (t->done_bytes < transfer->size_bytes) {
+    if (S_ISDIR(inode->mode) ||
+        (offset < inode->size_bytes && is_misaligned(file, transfer, offset))) {
+        return S_ISDIR(inode->mode) ? -EISDIR : -EINVAL;
+    }
+    long got = TRANSFER_BYTES;
+    while (t->done_bytes < transfer->size_bytes && got == TRANSFER_BYTES) {
         const size_t wanted = sim_min(transfer->size_bytes - t->done_bytes, TRANSFER_BYTES);
-        const ssize_t got = pread(real, m->buffer, wanted, (off_t)(offset + t->done_bytes));
-        if (got < 0 || transfer_give(t, transfer, m->buffer, (size_t)got) != got) {
-            return got < 0 ? -EIO : -EFAULT;
-        }
-        t->done_bytes += (size_t)got;
-        if ((size_t)got < wanted) {
+        got = inode->device ? read_device(m, inode, wanted)
+                            : disk_read(m->disk, inode, offset + t->done_bytes, m->buffer, wanted);
+        got = got > 0 ? transfer_give(t, transfer, m->buffer, (size_t)got) : got;
+        t->done_bytes += got > 0 ? (size_t)got : 0;
+    }
+    if (t->done_bytes == 0) {
+        return got < 0 ? got : 0;
+    }
+    file->offset += transfer->offset < 0 ? t->done_bytes : 0;
+    inode_note_access(t, file);
+    return (long)t->done_bytes;
+}
+
+static long write_bytes(struct thread *t, struct inode *inode, const struct transfer *transfer,
+                        uint64_t offset)
+{
+    const uint64_t size_bytes =
+        sim_min(transfer->size_bytes, t->process->limits[RLIMIT_FSIZE].rlim_cur - offset);
+    long count = check_size(t, offset + 1) ? -EFBIG : TRANSFER_BYTES;
+    while (t->done_bytes < size_bytes && count == TRANSFER_BYTES) {
+        count = transfer_take(t, transfer, size_bytes - t->done_bytes);
+        count = count <= 0 ? count
+                           : disk_write(t->machine->disk, inode, offset + t->done_bytes,
+                                        t->machine->buffer, (size_t)count);
+        t->done_bytes += count > 0 ? (size_t)count : 0;
+        if (t->machine->disk->used_bytes > t->machine->memory_bytes) {
             break;
         }
     }
-    file->offset += transfer->offset < 0 ? t->done_bytes : 0;
-    return (long)t->done_bytes;
+    return t->done_bytes ? (long)t->done_bytes : count;
 }
 
 static long write_inode(struct thread *t, struct file *file, struct transfer *transfer)
 {
-    struct machine *m = t->machine;
-    if (!S_ISREG(file->inode->mode)) {
-        return (long)transfer->size_bytes;
+    struct inode *inode = file->inode;
+    const int flags = file->flags | transfer->file_flags;
+    if (inode->device || transfer->size_bytes == 0) {
+        return minor(inode->device) == MINOR_FULL ? -ENOSPC : (long)transfer->size_bytes;
     }
-    const uint64_t offset = file->flags & O_APPEND ? disk_size(file->inode)
+    const uint64_t offset = flags & O_APPEND       ? disk_size(inode)
                             : transfer->offset < 0 ? file->offset
                                                    : (uint64_t)transfer->offset;
-    while (t->done_bytes < transfer->size_bytes) {
-        const long taken = transfer_take(t, transfer, TRANSFER_BYTES);
-        const long error = taken < 0 ? taken
-                                     : disk_write(m->disk, file->inode, offset + t->done_bytes,
-                                                  m->buffer, (size_t)taken);
-        if (error && t->done_bytes == 0) {
-            return error;
-        }
-        if (error) {
-            break;
-        }
-        t->done_bytes += (size_t)taken;
+    const long count =
+        is_misaligned(file, transfer, offset) ? -EINVAL : write_bytes(t, inode, transfer, offset);
+    if (count <= 0) {
+        return count;
     }
-    file->offset = transfer->offset < 0 ? offset + t->done_bytes : file->offset;
-    return file->flags & O_DSYNC ? sync_begin(t, file->inode, (long)t->done_bytes)
-                                 : (long)t->done_bytes;
+    const struct span span = {offset, offset + (uint64_t)count};
+    file->offset = transfer->offset < 0 ? span.end : file->offset;
+    note_change(t, inode);
+    if (flags & O_DIRECT) {
+        disk_start_writing(t->machine->disk, inode, span);
+    }
+    const struct sync sync = {.span = span, .data_only = (flags & O_SYNC) != O_SYNC};
+    return flags & O_DSYNC ? sync_begin(t, inode, file, sync, count) : count;
 }
 
 static size_t inode_readable_bytes(const struct file *file)
@@ -117,209 +148,202 @@ static size_t inode_readable_bytes(const struct file *file)
     return disk_size(file->inode) - sim_min(file->offset, disk_size(file->inode));
 }
 
-struct inode_file {
-    struct file file;
-    char listed[NAME_MAX + 1]; /* Of a folder: the last name returned. */
-};
-
 static void close_inode(struct machine *m, struct file *file)
 {
     struct inode *inode = file->inode;
     locks_release(m, inode, file);
+    if (inode->was_emptied && !m->halted) { /* Rule 4 of disk.h. A power cut closes nothing. */
+        inode->was_emptied = false;
+        disk_start_writing(m->disk, inode, SPAN_ALL);
+    }
+    if (!(file->flags & O_PATH)) {
+        notify_inode(m, inode, is_writable(file) ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
+    }
     if (--inode->opens == 0 && inode->real && inode->file >= 0) {
         (void)close(inode->file);
         inode->file = -1;
     }
+    notify_if_gone(m, inode);
     disk_recount(m->disk, inode);
     disk_drop(m->disk, inode);
 }
 
-struct file *inode_open(struct machine *m, struct inode *inode, int flags)
+static const struct file_type inode_type = {.read = read_inode,
+                                            .write = write_inode,
+                                            .readable_bytes = inode_readable_bytes,
+                                            .fcntl = seal_control,
+                                            .close = close_inode};
+
+struct inode_file *inode_file_of(struct file *file)
 {
-    static const struct file_type type = {.read = read_inode,
-                                          .write = write_inode,
-                                          .readable_bytes = inode_readable_bytes,
-                                          .close = close_inode};
-    struct file *file = file_new(m, &type, sizeof(struct inode_file), flags);
-    file->inode = inode;
-    inode->opens++;
-    disk_hold(inode);
-    return file;
+    return file && file->type == &inode_type ? (struct inode_file *)file : NULL;
 }
 
-long inode_open_text(struct thread *t, struct inode *inode, int flags, const char *text,
-                     size_t size_bytes)
+struct file *inode_open(struct machine *m, struct inode *inode, int flags)
 {
-    struct inode *copy = disk_text_inode(t->machine->disk, text, size_bytes);
-    return descriptor_add(t, inode_open(t->machine, copy, flags), 0, flags & O_CLOEXEC);
+    struct inode_file *opened = file_new(m, &inode_type, sizeof *opened, flags);
+    opened->file.inode = inode;
+    opened->errors_seen = inode->errors_seen;
+    inode->opens++;
+    disk_hold(inode);
+    return &opened->file;
 }
 
 static long on_lseek(struct thread *t)
 {
-    struct file *file = first_file(t);
-    if (!file || !file->inode) {
+    struct file *file = usable_file(t);
+    if (!file || !file->inode || file->type->events) {
         return file ? -ESPIPE : -EBADF;
     }
     const int whence = int_argument(t, 2);
     const uint64_t size_bytes = disk_size(file->inode);
+    uint64_t offset = t->arguments[1] + (whence == SEEK_CUR   ? file->offset
+                                         : whence == SEEK_END ? size_bytes
+                                                              : 0);
     if (whence < SEEK_SET || whence > SEEK_HOLE) {
         return -EINVAL;
     }
-    if (whence >= SEEK_DATA && t->arguments[1] >= size_bytes) {
-        return -ENXIO;
+    if (file->inode->device) {
+        return 0;
     }
-    const uint64_t from = whence == SEEK_CUR ? file->offset : whence == SEEK_END ? size_bytes : 0;
-    const uint64_t offset = whence == SEEK_HOLE ? size_bytes : from + t->arguments[1];
-    if (offset > INT64_MAX) {
+    if (whence >= SEEK_DATA) {
+        offset = offset < size_bytes
+                     ? disk_seek(t->machine->disk, file->inode, offset, whence == SEEK_DATA)
+                     : UINT64_MAX;
+        if (offset >= size_bytes + (whence == SEEK_HOLE)) {
+            return -ENXIO;
+        }
+    }
+    if (offset > (S_ISREG(file->inode->mode) ? DISK_FILE_BYTES_MAX : INT64_MAX)) {
         return -EINVAL;
     }
     file->offset = offset;
     return (long)offset;
 }
 
-static long on_resize(struct thread *t)
+/* ---- Sizes --------------------------------------------------------------------------------- */
+
+long inode_truncate(struct thread *t, struct inode *inode, uint64_t size_bytes)
 {
-    const struct file *file = first_file(t);
-    const bool truncates = t->call == SYS_ftruncate;
-    const uint64_t *a = t->arguments;
-    if (!file || !file->inode || !S_ISREG(file->inode->mode)) {
-        return file ? -EINVAL : -EBADF;
+    if (size_bytes > INT64_MAX || !S_ISREG(inode->mode) || inode->generator) {
+        return -EINVAL;
     }
-    if ((file->flags & O_ACCMODE) == O_RDONLY) {
-        return truncates ? -EINVAL : -EBADF;
+    long error = size_bytes > disk_size(inode) ? check_size(t, size_bytes) : 0;
+    error = error ? error : disk_truncate(t->machine->disk, inode, size_bytes);
+    if (!error) {
+        note_change(t, inode);
     }
-    if (truncates) {
-        return a[1] > INT64_MAX ? -EINVAL : disk_truncate(t->machine->disk, file->inode, a[1]);
-    }
-    if (int_argument(t, 1) & ~FALLOC_FL_KEEP_SIZE) {
-        return -EOPNOTSUPP;
-    }
-    return a[2] > INT64_MAX || a[3] > INT64_MAX || a[3] == 0
-               ? -EINVAL
-               : disk_allocate(t->machine->disk, file->inode, a[2] + a[3], int_argument(t, 1));
+    return error;
 }
 
-/* ---- Folders: they are listed in the order of their names ------------------------------------ */
+static long on_ftruncate(struct thread *t)
+{
+    const struct file *file = usable_file(t);
+    return !file                              ? -EBADF
+           : file->inode && is_writable(file) ? inode_truncate(t, file->inode, t->arguments[1])
+                                              : -EINVAL;
+}
+
+static long allocate(struct thread *t, struct inode *inode, int mode, struct span span)
+{
+    struct machine *m = t->machine;
+    const bool grows = !(mode & FALLOC_FL_KEEP_SIZE) && span.end > disk_size(inode);
+    long error = grows ? check_size(t, span.end) : 0;
+    if (!error && mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
+        error = disk_punch(m->disk, inode, span);
+    }
+    if (!error && !(mode & FALLOC_FL_PUNCH_HOLE)) {
+        const bool fits = disk_stores(inode) || span.end - span.begin <= m->memory_bytes;
+        error = fits ? disk_reserve(m->disk, inode, span) : -ENOSPC;
+    }
+    error = !error && grows ? disk_truncate(m->disk, inode, span.end) : error;
+    if (!error) {
+        note_change(t, inode);
+    }
+    return error;
+}
+
+static long on_fallocate(struct thread *t)
+{
+    struct file *file = usable_file(t);
+    const int mode = int_argument(t, 1);
+    const uint64_t *a = t->arguments;
+    if (!file || a[2] > INT64_MAX || a[3] > INT64_MAX || a[3] == 0) {
+        return file ? -EINVAL : -EBADF;
+    }
+    if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_ZERO_RANGE) &&
+        mode != (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) {
+        call_uses(t, "fallocate mode %#x", (unsigned)mode);
+        return -EOPNOTSUPP;
+    }
+    if (!is_writable(file)) {
+        return -EBADF;
+    }
+    if (!inode_file_of(file) || !S_ISREG(file->inode->mode)) {
+        return S_ISFIFO(file->type->mode) ? -ESPIPE : -ENODEV;
+    }
+    return a[2] + a[3] > DISK_FILE_BYTES_MAX
+               ? -EFBIG
+               : allocate(t, file->inode, mode, (struct span){a[2], a[2] + a[3]});
+}
+
+/* ---- Folders ------------------------------------------------------------------------------- */
 
 static bool add_dirent(struct thread *t, struct file *file, const char *name,
-                       const struct inode *inode)
+                       const struct inode *inode, uint64_t position)
 {
-    const size_t size_bytes = (offsetof(struct dirent64, d_name) + strlen(name) + 8) & ~(size_t)7;
-    if (t->done_bytes + size_bytes > sim_min((uint32_t)t->arguments[2], TRANSFER_BYTES / 2)) {
+    const size_t name_at = offsetof(struct dirent64, d_name);
+    const size_t size_bytes = (name_at + strlen(name) + 8) & ~(size_t)7;
+    const bool is_old = t->call == SYS_getdents; /* Its type follows the name. */
+    if (t->done_bytes + size_bytes > sim_min((uint32_t)t->arguments[2], TRANSFER_BYTES)) {
         return false;
     }
-    struct dirent64 *entry = memset(t->machine->buffer + t->done_bytes, 0, size_bytes);
-    entry->d_ino = inode->number;
-    entry->d_off = (off64_t)++file->offset;
-    entry->d_reclen = (unsigned short)size_bytes;
-    entry->d_type = IFTODT(inode->mode);
-    memcpy(entry->d_name, name, strlen(name) + 1);
+    file->offset = position + 1;
+    const struct dirent64 head = {.d_ino = inode->number,
+                                  .d_off = (off64_t)file->offset,
+                                  .d_reclen = (unsigned short)size_bytes};
+    uint8_t *bytes = memset(t->machine->buffer + t->done_bytes, 0, size_bytes);
+    memcpy(bytes, &head, name_at);
+    memcpy(bytes + name_at - is_old, name, strlen(name) + 1);
+    bytes[(is_old ? size_bytes : name_at) - 1] = IFTODT(inode->mode);
     t->done_bytes += size_bytes;
     return true;
 }
 
 static long on_getdents(struct thread *t)
 {
-    struct file *file = first_file(t);
+    struct disk *disk = t->machine->disk;
+    struct file *file = usable_file(t);
     if (!file || !file->inode || !S_ISDIR(file->inode->mode)) {
         return file ? -ENOTDIR : -EBADF;
     }
     struct inode *folder = file->inode;
-    char *listed = ((struct inode_file *)file)->listed;
     bool fits = true;
+    if (folder->names == 0) {
+        return -ENOENT;
+    }
     if (file->offset == 0 && folder->generator && folder->generator->refresh) {
         folder->generator->refresh(t, folder, NULL);
     }
-    disk_list(t->machine->disk, folder);
     while (fits && file->offset < 2) {
         const char *name = file->offset ? ".." : ".";
-        fits = add_dirent(t, file, name, disk_child(t->machine->disk, folder, name));
-        listed[0] = '\0';
+        fits = add_dirent(t, file, name, disk_child(disk, folder, name), file->offset);
     }
-    for (size_t i = 0; fits && i < folder->entry_count; i++) {
-        const struct entry *entry = &folder->entries[i];
-        if (entry->inode && strcmp(entry->name, listed) > 0 &&
-            (fits = add_dirent(t, file, entry->name, entry->inode))) {
-            (void)snprintf(listed, NAME_MAX + 1, "%s", entry->name);
-        }
+    for (const struct entry *entry; fits && (entry = disk_list(disk, folder, file->offset));) {
+        fits = add_dirent(t, file, entry->name, entry->inode, entry->position);
     }
     if (!fits && t->done_bytes == 0) {
         return -EINVAL;
     }
+    inode_note_access(t, file);
     return put(t, t->arguments[1], t->machine->buffer, t->done_bytes) ? -EFAULT
                                                                       : (long)t->done_bytes;
 }
 
-/* ---- Status -------------------------------------------------------------------------------- */
-
-void inode_status(struct inode *inode, struct stat *status)
-{
-    const bool is_folder = S_ISDIR(inode->mode);
-    memset(status, 0, sizeof *status);
-    status->st_dev = 1;
-    status->st_ino = inode->number;
-    status->st_mode = inode->mode;
-    status->st_nlink = is_folder && inode->names ? 2 : inode->names;
-    status->st_uid = GUEST_USER;
-    status->st_gid = GUEST_USER;
-    status->st_rdev = inode->device ? makedev(1, inode->device) : 0;
-    status->st_size = (off_t)(is_folder       ? 4096
-                              : inode->target ? strlen(inode->target)
-                                              : disk_size(inode));
-    status->st_blksize = 4096;
-    status->st_blocks = (status->st_size + 511) / 512;
-    status->st_mtim =
-        (struct timespec){(time_t)(inode->mtime_ns / SIM_S), (long)(inode->mtime_ns % SIM_S)};
-    status->st_atim = status->st_mtim;
-    status->st_ctim = status->st_mtim;
-    if (!guest_cures(CURE_FILE_STATUS) && inode->file >= 0) {
-        (void)fstat(inode->file, status);
-    }
-}
-
-void file_status(const struct file *file, struct stat *status)
-{
-    struct inode none = {.number = file->number, .mode = file->type->mode | 0600, .names = 1};
-    none.file = -1;
-    inode_status(file->inode ? file->inode : &none, status);
-    status->st_dev = file->inode ? status->st_dev : 2;
-}
-
-static long on_fstat(struct thread *t)
-{
-    struct stat status;
-    if (!first_file(t)) {
-        return -EBADF;
-    }
-    file_status(first_file(t), &status);
-    return put(t, t->arguments[1], &status, sizeof status);
-}
-
-static long on_statfs(struct thread *t)
-{
-    const struct sim_disk_knobs *knobs = sim_outside_disk_knobs(t->machine->env);
-    const uint64_t capacity = knobs->capacity_bytes ? knobs->capacity_bytes : UINT64_C(100) << 30;
-    const uint64_t used = knobs->is_full ? capacity : t->machine->disk->used_bytes;
-    struct statfs status;
-    memset(&status, 0, sizeof status);
-    status.f_type = EXT4_SUPER_MAGIC;
-    status.f_bsize = status.f_frsize = 4096;
-    status.f_blocks = capacity / 4096;
-    status.f_bfree = status.f_bavail = (capacity - sim_min(used, capacity)) / 4096;
-    status.f_files = status.f_ffree = 1 << 20;
-    status.f_namelen = NAME_MAX;
-    return put(t, t->arguments[1], &status, sizeof status);
-}
-
 const struct call file_calls[] = {
-    {on_fsync, CALLS(SYS_fsync, SYS_fdatasync)},
-    {on_sync, CALLS(SYS_sync, SYS_syncfs)},
-    {call_succeeds, CALLS(SYS_sync_file_range)}, /* It promises no durability. */
-    {call_succeeds, CALLS(SYS_fadvise64, SYS_readahead)},
     {on_lseek, CALLS(SYS_lseek)},
-    {on_resize, CALLS(SYS_ftruncate, SYS_fallocate)},
-    {on_getdents, CALLS(SYS_getdents64)},
-    {on_fstat, CALLS(SYS_fstat)},
-    {on_statfs, CALLS(SYS_statfs, SYS_fstatfs)},
+    {on_ftruncate, CALLS(SYS_ftruncate)},
+    {on_fallocate, CALLS(SYS_fallocate)},
+    {on_getdents, CALLS(SYS_getdents, SYS_getdents64)},
     {0},
 };

@@ -1,10 +1,12 @@
 /* Advisory locks. A process owns its fcntl locks; an open file owns its flock and OFD locks. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/files/files_internal.h"
 
 #include <sys/file.h>
 
 /* flock and fcntl do not see each other, so flock locks a byte beyond all others. */
 #define FLOCK_BYTE (UINT64_MAX - 1)
+
+#define DEADLOCK_STEPS_MAX 10 /* As in Linux. */
 
 struct lock {
     struct lock *next;
@@ -62,12 +64,82 @@ static const struct lock *conflict(const struct inode *inode, const struct lock 
     return lock;
 }
 
+/* Read the lock that the thread's fcntl() asks for. */
+static long get_lock(const struct thread *t, const struct file *file, struct flock *request,
+                     struct lock *lock)
+{
+    const bool of_file = int_argument(t, 1) >= F_OFD_GETLK;
+    if (!get(t, t->arguments[2], request, sizeof *request)) {
+        return -EFAULT;
+    }
+    if (!file || !file->inode || (uint16_t)request->l_whence > SEEK_END ||
+        (uint16_t)request->l_type > F_UNLCK || (of_file && request->l_pid)) {
+        return -EINVAL;
+    }
+    const uint64_t from = request->l_whence == SEEK_CUR   ? file->offset
+                          : request->l_whence == SEEK_END ? disk_size(file->inode)
+                                                          : 0;
+    const uint64_t start = from + (uint64_t)request->l_start;
+    const uint64_t other = request->l_len ? start + (uint64_t)request->l_len : FLOCK_BYTE;
+    *lock = (struct lock){.owner = of_file ? (const void *)file : t->process,
+                          .process_id = of_file ? -1 : t->process->id,
+                          .exclusive = request->l_type == F_WRLCK,
+                          .begin = sim_min(start, other),
+                          .end = sim_max(start, other)};
+    return start > INT64_MAX || (request->l_len < 0 && other > INT64_MAX) ? -EINVAL : 0;
+}
+
+/* The lock for which a thread of the process `owner` waits, or NULL. */
+static const struct lock *awaited_by(const struct machine *m, const void *owner)
+{
+    for (uint32_t i = 0; i < m->thread_count; i++) {
+        const struct thread *t = m->threads[i];
+        struct flock request;
+        struct lock wanted;
+        if (t->process == owner && t->wait == WAIT_CHANGE && t->call == SYS_fcntl &&
+            int_argument(t, 1) == F_SETLKW && get_lock(t, first_file(t), &request, &wanted) == 0) {
+            return conflict(first_file(t)->inode, &wanted);
+        }
+    }
+    return NULL;
+}
+
+static bool would_deadlock(const struct thread *t, const struct lock *held)
+{
+    for (int step = 0; held && held->owner != t->process && step < DEADLOCK_STEPS_MAX; step++) {
+        held = awaited_by(t->machine, held->owner);
+    }
+    return held && held->owner == t->process;
+}
+
+/* Extend a lock over its owner's locks of the same type that touch it. */
+static void merge(const struct inode *inode, struct lock *wanted)
+{
+    for (const struct lock *lock = inode->locks; lock; lock = lock->next) {
+        if (lock->owner == wanted->owner && lock->process_id == wanted->process_id &&
+            lock->exclusive == wanted->exclusive && lock->end >= wanted->begin &&
+            lock->begin <= wanted->end) {
+            wanted->begin = sim_min(wanted->begin, lock->begin);
+            wanted->end = sim_max(wanted->end, lock->end);
+        }
+    }
+}
+
 static long change(struct thread *t, struct inode *inode, struct lock wanted, bool locks,
                    bool waits)
 {
-    if (locks && conflict(inode, &wanted)) {
+    const struct lock *held = locks ? conflict(inode, &wanted) : NULL;
+    if (held && t->call == SYS_flock) { /* A conversion gives up the old lock first. */
+        unlock(t->machine, inode, &wanted);
+    }
+    if (held) {
         t->restarts = true;
-        return waits ? call_wait(t, WAIT_CHANGE) : -EAGAIN;
+        return !waits                                                  ? -EAGAIN
+               : wanted.owner == t->process && would_deadlock(t, held) ? -EDEADLK
+                                                                       : call_wait(t, WAIT_CHANGE);
+    }
+    if (locks) {
+        merge(inode, &wanted);
     }
     unlock(t->machine, inode, &wanted);
     if (locks) {
@@ -78,22 +150,17 @@ static long change(struct thread *t, struct inode *inode, struct lock wanted, bo
 
 long lock_control(struct thread *t, struct file *file, int command)
 {
-    const bool of_file = command >= F_OFD_GETLK;
     struct flock request;
-    if (!file->inode || !get(t, t->arguments[2], &request, sizeof request)) {
-        return -EINVAL;
+    struct lock wanted;
+    const long error = file->flags & O_PATH ? -EBADF : get_lock(t, file, &request, &wanted);
+    if (error) {
+        return error;
     }
-    const uint64_t from = request.l_whence == SEEK_CUR   ? file->offset
-                          : request.l_whence == SEEK_END ? disk_size(file->inode)
-                                                         : 0;
-    const uint64_t start = from + (uint64_t)request.l_start;
-    const uint64_t other = request.l_len ? start + (uint64_t)request.l_len : FLOCK_BYTE;
-    const struct lock wanted = {.owner = of_file ? (void *)file : (void *)t->process,
-                                .process_id = of_file ? -1 : t->process->id,
-                                .exclusive = request.l_type == F_WRLCK,
-                                .begin = sim_min(start, other),
-                                .end = start < other ? other : start};
     if (command != F_GETLK && command != F_OFD_GETLK) {
+        if (request.l_type != F_UNLCK &&
+            (file->flags & O_ACCMODE) == (wanted.exclusive ? O_RDONLY : O_WRONLY)) {
+            return -EBADF;
+        }
         return change(t, file->inode, wanted, request.l_type != F_UNLCK,
                       command == F_SETLKW || command == F_OFD_SETLKW);
     }
@@ -110,9 +177,10 @@ long lock_control(struct thread *t, struct file *file, int command)
 
 static long on_flock(struct thread *t)
 {
-    struct file *file = first_file(t);
+    struct file *file = usable_file(t);
     const int operation = int_argument(t, 1);
-    if (!file || !file->inode) {
+    const int type = operation & ~LOCK_NB;
+    if (!inode_file_of(file) || (type != LOCK_SH && type != LOCK_EX && type != LOCK_UN)) {
         return file ? -EINVAL : -EBADF;
     }
     const struct lock wanted = {

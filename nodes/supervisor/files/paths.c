@@ -1,24 +1,49 @@
-/* The calls that take a path. Each has an old form, and one that starts from a folder's descriptor.
- */
-#include "nodes/supervisor/kernel.h"
+/* Paths, and the calls that change names. Most calls have an old form, and one that starts from a
+ * folder's descriptor. */
+#include "nodes/supervisor/files/files_internal.h"
 
-#include <unistd.h>
+#include <linux/openat2.h>
+
+struct at at_of(const struct thread *t, const uint64_t *arguments)
+{
+    const bool modern = t->call >= SYS_openat;
+    return (struct at){.folder = modern ? (int)arguments[0] : AT_FDCWD,
+                       .path = arguments[modern],
+                       .rest = arguments + modern + 1,
+                       .modern = modern};
+}
+
+struct at at_descriptor(const struct thread *t)
+{
+    return (struct at){.folder = first_file(t) ? int_argument(t, 0) : -1, .rest = t->arguments + 1};
+}
+
+struct walk walk_of(struct thread *t)
+{
+    struct disk *disk = t->machine->disk;
+    return (struct walk){.disk = disk,
+                         .caller = t,
+                         .user = &t->process->user,
+                         .root = t->process->root ? t->process->root : disk->root};
+}
+
+long path_walk_as(struct walk *walk, int folder, const char *path, enum last_link last,
+                  struct place *place)
+{
+    const struct process *process = walk->caller->process;
+    const struct file *file = descriptor_file(process, folder);
+    const bool is_confined = walk->resolve & (RESOLVE_BENEATH | RESOLVE_IN_ROOT);
+    struct inode *from = folder == AT_FDCWD || (path[0] == '/' && !is_confined) ? process->folder
+                         : file                                                 ? file->inode
+                                                                                : NULL;
+    walk->root = is_confined ? from : walk->root;
+    return from ? disk_walk_as(walk, from, path, last, place) : file ? -ENOTDIR : -EBADF;
+}
 
 long path_walk(struct thread *t, int folder, const char *path, bool follow, struct place *place)
 {
-    const struct file *file = descriptor_file(t->process, folder);
-    struct inode *from = folder == AT_FDCWD || path[0] == '/' ? t->process->folder
-                         : file                               ? file->inode
-                                                              : NULL;
-    char shown[PATH_MAX];
-    (void)snprintf(shown, sizeof shown, "%s", path);
-
-    t->machine->disk->caller = t;
-    const long error = from   ? disk_walk(t->machine->disk, from, shown, follow, place)
-                       : file ? -ENOTDIR
-                              : -EBADF;
-    t->machine->disk->caller = NULL;
-    return error;
+    struct walk walk = walk_of(t);
+    return path_walk_as(&walk, folder, path, follow ? LINK_FOLLOWED : LINK_NAMED, place);
 }
 
 long path_find(struct thread *t, int folder, uint64_t address, bool follow, struct place *place)
@@ -28,287 +53,240 @@ long path_find(struct thread *t, int folder, uint64_t address, bool follow, stru
     return error ? error : path_walk(t, folder, path, follow, place);
 }
 
-/* The arguments of a call, as its form with a folder has them. */
-struct at {
-    int folder;
-    uint64_t path;
-    const uint64_t *rest;
-    bool modern;
-};
-
-static struct at at_of(const struct thread *t, const uint64_t *arguments)
+long path_inode_as(struct walk walk, struct at at, int flags, struct inode **inode)
 {
-    const bool modern = t->call >= SYS_openat;
-    return (struct at){.folder = modern ? (int)arguments[0] : AT_FDCWD,
-                       .path = arguments[modern],
-                       .rest = arguments + modern + 1,
-                       .modern = modern};
-}
-
-static long find_existing(struct thread *t, struct at at, bool follow, struct place *place)
-{
-    const long error = path_find(t, at.folder, at.path, follow, place);
-    return error || place->inode ? error : -ENOENT;
-}
-
-/* ---- Opening ------------------------------------------------------------------------------- */
-
-static long prepare_open(struct disk *disk, struct inode *inode, int flags)
-{
-    const bool writes = (flags & O_ACCMODE) != O_RDONLY;
-    if (flags & O_DIRECTORY && !S_ISDIR(inode->mode)) {
-        return -ENOTDIR;
-    }
-    if (flags & O_PATH || inode->device) {
-        return 0;
-    }
-    if (S_ISDIR(inode->mode)) {
-        return writes || flags & O_CREAT ? -EISDIR : 0;
-    }
-    if (!S_ISREG(inode->mode)) {
-        return S_ISLNK(inode->mode) ? -ELOOP : -ENXIO;
-    }
-    const int file = disk_file(disk, inode, writes);
-    return file < 0 ? file : writes && flags & O_TRUNC ? disk_truncate(disk, inode, 0) : 0;
-}
-
-static long on_open(struct thread *t)
-{
-    struct disk *disk = t->machine->disk;
-    const struct at at = at_of(t, t->arguments);
-    const int given = t->call == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : (int)at.rest[0];
-    /* O_PATH gives no access, so a real file is not copied, and must not become writable. */
-    const int flags =
-        given & O_PATH ? given & (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : given;
-    const mode_t mode = (mode_t)at.rest[t->call != SYS_creat] & 07777 & ~t->process->umask;
-    const bool exclusive = flags & O_CREAT && flags & O_EXCL;
+    const struct thread *t = walk.caller;
     char path[PATH_MAX];
     struct place place;
-    if ((flags & O_TMPFILE) == O_TMPFILE) {
-        return -EOPNOTSUPP;
+    path[0] = '\0';
+    *inode = NULL;
+    if (flags & ~(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)) {
+        return -EINVAL;
     }
-    long error = guest_read_text(&t->guest, at.path, path, sizeof path);
-    error =
-        error ? error : path_walk(t, at.folder, path, !exclusive && !(flags & O_NOFOLLOW), &place);
-    if (error == 0 && (exclusive || !place.inode)) {
-        error = flags & O_CREAT ? disk_create(disk, &place, S_IFREG | mode, NULL) : -ENOENT;
+    long error = !at.path && flags & AT_EMPTY_PATH
+                     ? 0
+                     : guest_read_text(&t->guest, at.path, path, sizeof path);
+    if (!error && !path[0] && flags & AT_EMPTY_PATH) {
+        const struct file *file = descriptor_file(t->process, at.folder);
+        *inode = file ? file->inode : t->process->folder;
+        return file || at.folder == AT_FDCWD ? 0 : -EBADF;
     }
-    if (!error && !(flags & O_PATH) && place.inode->generator && place.inode->generator->open) {
-        return place.inode->generator->open(t, place.inode, flags);
-    }
-    error = error ? error : prepare_open(disk, place.inode, flags);
-    return error ? error
-                 : descriptor_add(t, inode_open(t->machine, place.inode, flags), 0,
-                                  flags & O_CLOEXEC);
+    error = error ? error
+                  : path_walk_as(&walk, at.folder, path,
+                                 flags & AT_SYMLINK_NOFOLLOW ? LINK_KEPT : LINK_FOLLOWED, &place);
+    *inode = error ? NULL : place.inode;
+    return error || *inode ? error : -ENOENT;
 }
 
-/* ---- Looking ------------------------------------------------------------------------------- */
-
-static long on_stat(struct thread *t)
+long path_inode(struct thread *t, struct at at, int flags, struct inode **inode)
 {
-    const struct at at = at_of(t, t->arguments);
-    const int flags = at.modern ? (int)at.rest[1] : t->call == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
-    const struct file *file = descriptor_file(t->process, at.folder);
-    char path[PATH_MAX] = "";
-    struct stat status;
-    struct place place;
-    long error = at.path ? guest_read_text(&t->guest, at.path, path, sizeof path) : 0;
-    if (error == 0 && !path[0] && flags & AT_EMPTY_PATH) {
-        if (file) {
-            file_status(file, &status);
-            return put(t, at.rest[0], &status, sizeof status);
-        }
-        path[0] = '.';
-        path[1] = '\0';
-    }
-    error = error ? error : path_walk(t, at.folder, path, !(flags & AT_SYMLINK_NOFOLLOW), &place);
-    if (error || !place.inode) {
-        return error ? error : -ENOENT;
-    }
-    inode_status(place.inode, &status);
-    return put(t, at.rest[0], &status, sizeof status);
+    return path_inode_as(walk_of(t), at, flags, inode);
 }
 
-static long on_access(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments);
-    const bool follow = t->call != SYS_faccessat2 || !(at.rest[1] & AT_SYMLINK_NOFOLLOW);
-    struct place place;
-    const long error = find_existing(t, at, follow, &place);
-    return error ? error : at.rest[0] & X_OK && !(place.inode->mode & 0111) ? -EACCES : 0;
-}
-
-static long on_readlink(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments);
-    struct place place;
-    const long error = find_existing(t, at, false, &place);
-    if (error || !place.inode->target) {
-        return error ? error : -EINVAL;
-    }
-    const size_t size_bytes = sim_min(strlen(place.inode->target), (uint32_t)at.rest[1]);
-    return put(t, at.rest[0], place.inode->target, size_bytes) ? -EFAULT : (long)size_bytes;
-}
+/* ---- A process's folders ------------------------------------------------------------------- */
 
 static long on_getcwd(struct thread *t)
 {
     char path[PATH_MAX];
-    disk_path(t->process->folder, path);
+    if (t->process->folder->names == 0) {
+        return -ENOENT;
+    }
+    if (!disk_path_below(t->process->root, t->process->folder, path)) {
+        return -ENAMETOOLONG;
+    }
     const size_t size_bytes = strlen(path) + 1;
     return size_bytes > t->arguments[1]                ? -ERANGE
            : put(t, t->arguments[0], path, size_bytes) ? -EFAULT
                                                        : (long)size_bytes;
 }
 
-static long on_chdir(struct thread *t)
+static long on_enter(struct thread *t)
 {
-    struct place place;
+    struct inode *folder;
     const long error = t->call == SYS_fchdir
-                           ? path_walk(t, int_argument(t, 0), ".", true, &place)
-                           : find_existing(t, at_of(t, t->arguments), true, &place);
-    if (error || !S_ISDIR(place.inode->mode)) {
+                           ? path_inode(t, at_descriptor(t), AT_EMPTY_PATH, &folder)
+                           : path_inode(t, at_of(t, t->arguments), 0, &folder);
+    if (error || !folder || !S_ISDIR(folder->mode)) {
         return error ? error : -ENOTDIR;
     }
-    t->process->folder = place.inode;
+    if (!disk_permits(&t->process->user, folder, X_OK)) {
+        return -EACCES;
+    }
+    if (t->call == SYS_chroot && t->process->user.id != 0) {
+        return -EPERM;
+    }
+    *(t->call == SYS_chroot ? &t->process->root : &t->process->folder) = folder;
     return 0;
-}
-
-/* ---- Changing names -------------------------------------------------------------------------- */
-
-static long on_mkdir(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments);
-    const mode_t mode = S_IFDIR | ((mode_t)at.rest[0] & 01777 & ~t->process->umask);
-    struct place place;
-    const long error = path_find(t, at.folder, at.path, false, &place);
-    return error ? error : disk_create(t->machine->disk, &place, mode, NULL);
-}
-
-static long on_symlink(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments + 1);
-    char target[PATH_MAX];
-    struct place place;
-    long error = guest_read_text(&t->guest, t->arguments[0], target, sizeof target);
-    error = error ? error : path_find(t, at.folder, at.path, false, &place);
-    return error ? error : disk_create(t->machine->disk, &place, S_IFLNK | 0777, target);
-}
-
-static long on_remove(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments);
-    const bool of_folder = at.modern ? at.rest[0] & AT_REMOVEDIR : t->call == SYS_rmdir;
-    struct place place;
-    const long error = find_existing(t, at, false, &place);
-    if (error || S_ISDIR(place.inode->mode) != of_folder) {
-        return error ? error : of_folder ? -ENOTDIR : -EISDIR;
-    }
-    return disk_remove(t->machine->disk, &place);
-}
-
-static long on_rename_or_link(struct thread *t)
-{
-    const struct at old = at_of(t, t->arguments);
-    const struct at new = at_of(t, old.rest);
-    const int flags = t->call == SYS_renameat2 || t->call == SYS_linkat ? (int)new.rest[0] : 0;
-    const bool links = t->call == SYS_link || t->call == SYS_linkat;
-    struct place from;
-    struct place to;
-    long error = find_existing(t, old, links && flags & AT_SYMLINK_FOLLOW, &from);
-    error = error ? error : path_find(t, new.folder, new.path, false, &to);
-    if (error || links) {
-        return error ? error : disk_link(t->machine->disk, &to, from.inode);
-    }
-    if (flags & ~RENAME_NOREPLACE || (flags && to.inode)) {
-        return flags == RENAME_NOREPLACE ? -EEXIST : -EINVAL;
-    }
-    return disk_rename(t->machine->disk, &from, &to);
-}
-
-/* ---- Changing attributes: these are durable at once ------------------------------------------ */
-
-/* The inode of a path, or of the descriptor if there is no path. */
-static long find_inode(struct thread *t, struct at at, struct place *place)
-{
-    const struct file *file = descriptor_file(t->process, at.folder);
-    if (at.path) {
-        return find_existing(t, at, true, place);
-    }
-    place->inode = file ? file->inode : NULL;
-    return place->inode ? 0 : file ? -EINVAL : -EBADF;
-}
-
-static long on_chmod(struct thread *t)
-{
-    const struct at at = t->call == SYS_fchmod
-                             ? (struct at){.folder = int_argument(t, 0), .rest = t->arguments + 1}
-                             : at_of(t, t->arguments);
-    struct place place;
-    const long error = find_inode(t, at, &place);
-    if (error == 0) {
-        place.inode->mode = (place.inode->mode & S_IFMT) | ((mode_t)at.rest[0] & 07777);
-    }
-    return error;
-}
-
-static long on_set_times(struct thread *t)
-{
-    const struct at at = at_of(t, t->arguments);
-    const uint64_t unit_ns = t->call == SYS_utimensat ? 1 : t->call == SYS_utime ? 0 : SIM_US;
-    uint64_t times[4] = {0, 0, 0, UTIME_NOW};
-    struct place place;
-    const long error = find_inode(t, at, &place);
-    if (error || (at.rest[0] && !get(t, at.rest[0], times, unit_ns ? 32 : 16))) {
-        return error ? error : -EFAULT;
-    }
-    if (at.rest[0] && unit_ns == 0) {
-        place.inode->mtime_ns = times[1] * SIM_S;
-    } else if (times[3] != UTIME_OMIT) {
-        place.inode->mtime_ns = times[3] == UTIME_NOW ? t->machine->disk->wall_ns
-                                                      : times[2] * SIM_S + times[3] * unit_ns;
-    }
-    return 0;
-}
-
-static long on_truncate(struct thread *t)
-{
-    struct place place;
-    const long error = find_existing(t, at_of(t, t->arguments), true, &place);
-    if (error || !S_ISREG(place.inode->mode)) {
-        return error ? error : S_ISDIR(place.inode->mode) ? -EISDIR : -EINVAL;
-    }
-    return disk_truncate(t->machine->disk, place.inode, t->arguments[1]);
 }
 
 static long on_umask(struct thread *t)
 {
     const mode_t old = t->process->umask;
-    t->process->umask = (mode_t)t->arguments[0] & 0777;
+    t->process->umask = (mode_t)t->arguments[0] & ACCESSPERMS;
     return old;
 }
 
-static long on_extended_attribute(struct thread *t)
+/* ---- Changing names ------------------------------------------------------------------------ */
+
+static long create(struct thread *t, struct at at, mode_t mode, const char *target)
 {
-    return -EOPNOTSUPP;
+    struct place place;
+    long error = path_find(t, at.folder, at.path, false, &place);
+    error = error ? error
+                  : disk_create(t->machine->disk, &place, target ? mode : mode & ~t->process->umask,
+                                target);
+    if (!error) {
+        place.inode->device = S_ISCHR(mode) || S_ISBLK(mode) ? (uint32_t)at.rest[1] : 0;
+        notify_name(t->machine, &place, IN_CREATE, 0);
+    }
+    return error;
+}
+
+static long on_mkdir(struct thread *t)
+{
+    const struct at at = at_of(t, t->arguments);
+    return create(t, at, S_IFDIR | ((mode_t)at.rest[0] & (S_ISVTX | ACCESSPERMS)), NULL);
+}
+
+static long on_mknod(struct thread *t)
+{
+    const struct at at = at_of(t, t->arguments);
+    const mode_t mode = (uint16_t)at.rest[0] | (at.rest[0] & S_IFMT ? 0U : S_IFREG);
+    const bool is_device = S_ISCHR(mode) || S_ISBLK(mode);
+    if (S_ISDIR(mode) || (is_device && t->process->user.id != 0)) {
+        return -EPERM;
+    }
+    return is_device || S_ISREG(mode) || S_ISFIFO(mode) || S_ISSOCK(mode)
+               ? create(t, at, mode, NULL)
+               : -EINVAL;
+}
+
+static long on_symlink(struct thread *t)
+{
+    char target[PATH_MAX];
+    const long error = guest_read_text(&t->guest, t->arguments[0], target, sizeof target);
+    return error        ? error
+           : !target[0] ? -ENOENT
+                        : create(t, at_of(t, t->arguments + 1), S_IFLNK | ACCESSPERMS, target);
+}
+
+static void notify_unlinked(struct machine *m, struct inode *inode)
+{
+    if (!S_ISDIR(inode->mode)) {
+        notify_self(m, inode, IN_ATTRIB);
+    }
+    notify_if_gone(m, inode);
+}
+
+static long on_remove(struct thread *t)
+{
+    const struct at at = at_of(t, t->arguments);
+    const int flags = at.modern ? (int)at.rest[0] : t->call == SYS_rmdir ? AT_REMOVEDIR : 0;
+    struct place place;
+    long error = flags & ~AT_REMOVEDIR ? -EINVAL : path_find(t, at.folder, at.path, false, &place);
+    if (error) {
+        return error;
+    }
+    disk_hold(place.inode);
+    error = disk_remove(t->machine->disk, &place, flags);
+    if (!error) {
+        notify_unlinked(t->machine, place.inode);
+        notify_name(t->machine, &place, IN_DELETE, 0);
+    }
+    disk_drop(t->machine->disk, place.inode);
+    return error;
+}
+
+static void report_crossing(const struct thread *t, uint32_t mount, const struct place *to)
+{
+    if (mount != to->folder->mount) {
+        call_uses(t, "a move between / and /data");
+    }
+}
+
+static long on_link(struct thread *t)
+{
+    const struct at old = at_of(t, t->arguments);
+    const struct at new = at_of(t, old.rest);
+    const int flags = old.modern ? (int)new.rest[0] : 0;
+    struct inode *inode;
+    struct place to;
+    long error = path_inode(
+        t, old, flags ^ (flags & AT_SYMLINK_FOLLOW ? AT_SYMLINK_FOLLOW : AT_SYMLINK_NOFOLLOW),
+        &inode);
+    if (error || !inode) {
+        return error ? error : -EXDEV;
+    }
+    const uint32_t mount = inode->mount;
+    disk_hold(inode); /* The second walk may run a generator. */
+    error = path_find(t, new.folder, new.path, false, &to);
+    error = error ? error : disk_link(t->machine->disk, &to, inode);
+    if (!error) {
+        report_crossing(t, mount, &to);
+        notify_self(t->machine, inode, IN_ATTRIB);
+        notify_name(t->machine, &to, IN_CREATE, 0);
+    }
+    disk_drop(t->machine->disk, inode);
+    return error;
+}
+
+static void notify_move(struct machine *m, const struct place *from, struct place to)
+{
+    const uint32_t cookie = (uint32_t)++m->order;
+    to.inode = from->inode;
+    notify_name(m, from, IN_MOVED_FROM, cookie);
+    notify_name(m, &to, IN_MOVED_TO, cookie);
+    notify_self(m, from->inode, IN_MOVE_SELF);
+}
+
+static long move(struct thread *t, const struct place *from, const struct place *to, unsigned flags)
+{
+    disk_hold(to->inode);
+    const long error = disk_rename(t->machine->disk, from, to, flags);
+    if (!error && from->inode != to->inode) {
+        report_crossing(t, from->folder->mount, to);
+        notify_move(t->machine, from, *to);
+        if (flags & RENAME_EXCHANGE) {
+            notify_move(t->machine, to, *from);
+        } else if (to->inode) {
+            notify_unlinked(t->machine, to->inode);
+        }
+    }
+    disk_drop(t->machine->disk, to->inode);
+    return error;
+}
+
+static long on_rename(struct thread *t)
+{
+    const struct at old = at_of(t, t->arguments);
+    const struct at new = at_of(t, old.rest);
+    const unsigned flags = t->call == SYS_renameat2 ? (unsigned)new.rest[0] : 0;
+    struct place from;
+    struct place to;
+    if (flags & RENAME_WHITEOUT) {
+        call_uses(t, "RENAME_WHITEOUT");
+    }
+    long error =
+        flags > RENAME_EXCHANGE ? -EINVAL : path_find(t, old.folder, old.path, false, &from);
+    if (error) {
+        return error;
+    }
+    disk_hold(from.inode);
+    error = path_find(t, new.folder, new.path, false, &to);
+    error = error ? error : move(t, &from, &to, flags);
+    disk_drop(t->machine->disk, from.inode);
+    return error;
 }
 
 const struct call path_calls[] = {
-    {on_open, CALLS(SYS_open, SYS_openat, SYS_creat)},
-    {on_stat, CALLS(SYS_stat, SYS_lstat, SYS_newfstatat)},
-    {on_access, CALLS(SYS_access, SYS_faccessat, SYS_faccessat2)},
-    {on_readlink, CALLS(SYS_readlink, SYS_readlinkat)},
     {on_getcwd, CALLS(SYS_getcwd)},
-    {on_chdir, CALLS(SYS_chdir, SYS_fchdir)},
+    {on_enter, CALLS(SYS_chdir, SYS_fchdir, SYS_chroot)},
+    {on_umask, CALLS(SYS_umask)},
     {on_mkdir, CALLS(SYS_mkdir, SYS_mkdirat)},
+    {on_mknod, CALLS(SYS_mknod, SYS_mknodat)},
     {on_symlink, CALLS(SYS_symlink, SYS_symlinkat)},
     {on_remove, CALLS(SYS_unlink, SYS_unlinkat, SYS_rmdir)},
-    {on_rename_or_link, CALLS(SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat)},
-    {on_chmod, CALLS(SYS_chmod, SYS_fchmod, SYS_fchmodat)},
-    {call_succeeds, CALLS(SYS_chown, SYS_lchown, SYS_fchown, SYS_fchownat)},
-    {on_set_times, CALLS(SYS_utime, SYS_utimes, SYS_futimesat, SYS_utimensat)},
-    {on_truncate, CALLS(SYS_truncate)},
-    {on_umask, CALLS(SYS_umask)},
-    {on_extended_attribute, CALLS(SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr,
-                                  SYS_llistxattr, SYS_flistxattr, SYS_fsetxattr)},
+    {on_link, CALLS(SYS_link, SYS_linkat)},
+    {on_rename, CALLS(SYS_rename, SYS_renameat, SYS_renameat2)},
     {0},
 };

@@ -7,7 +7,8 @@
 static bool path_of_file(const struct thread *t, char path[PATH_MAX])
 {
     const struct file *file = first_file(t);
-    const bool on_disk = file && file->inode && !file->inode->device;
+    const bool on_disk = file && file->inode && file->inode->mount != MOUNT_PROC &&
+                         (S_ISREG(file->inode->mode) || S_ISDIR(file->inode->mode));
     if (on_disk) {
         disk_path(file->inode, path);
     }

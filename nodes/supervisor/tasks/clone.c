@@ -34,7 +34,6 @@ static struct process *copy_process(const struct thread *t, uint64_t flags)
     child->umask = parent->umask;
     child->executable = parent->executable;
     disk_hold(child->executable);
-    mappings_copy(child, parent);
     memcpy(child->actions, parent->actions, sizeof child->actions);
     for (uint32_t i = parent->descriptor_count; i-- > 0;) {
         const struct descriptor *descriptor = &parent->descriptors[i];
@@ -70,7 +69,6 @@ void process_begin_program(struct thread *t, struct inode *binary, const char *n
     process->barriers = 0;
     user_execute(t);
     alarms_forget(t->machine, process);
-    mappings_release(process);
     process_leave_vfork(t->machine, process);
 }
 

@@ -63,10 +63,6 @@ static const char *print_file(FILE *out, const struct machine *m, enum etc_file 
 
 void proc_install(struct machine *m)
 {
-    static const char *const emptied[] = {"/proc", "/sys", "/dev", "/dev/shm", "/run"};
-    for (size_t i = 0; i < sizeof emptied / sizeof *emptied; i++) {
-        disk_place(m->disk, emptied[i], disk_new_inode(m->disk, S_IFDIR | 0755));
-    }
     proc_attach(m);
     install_devices(m);
     for (enum etc_file file = 0; file < ETC_FILES; file++) {

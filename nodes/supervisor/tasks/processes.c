@@ -184,7 +184,6 @@ void process_end(struct machine *m, struct process *process, int status)
     }
     alarms_forget(m, process);
     ipc_undo(m, process);
-    mappings_release(process);
     disk_drop(m->disk, process->executable);
     terminal_leave(m, process->id);
     leave_children(m, process);

@@ -97,7 +97,6 @@ struct process {
     struct rlimit limits[RLIM_NLIMITS];
     struct action actions[SIGNALS];
     struct signals pending;
-    struct mapping *mappings;
     int timer_ids;
     uint64_t cpu_ns;
     uint64_t children_cpu_ns; /* Of those that it has waited for. */

@@ -1,2 +1,2 @@
-probe_sources += files('probe_files.c')
+probe_sources += files('probe_details.c', 'probe_files.c')
 supervisor_tests += files('test_files.c')

@@ -1,6 +1,7 @@
 #!/bin/sh
 # node.sh RELEASE FOLDER train      compiles the files beside it, and leaves them and an archive of classes in FOLDER
 # node.sh RELEASE FOLDER OPTION     runs Node.java from there, with an option for the JVM
+# The archive is valid only for one order of the jars. Every seed lists a release in the same order.
 export CLASSPATH="$1/jars/*:$2/verify.jar"
 export JAVA_TOOL_OPTIONS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
   -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
