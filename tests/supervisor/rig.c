@@ -9,6 +9,7 @@
 
 const char *rig_commands[RIG_NODES];
 uint64_t rig_memory_bytes = UINT64_C(1) << 30;
+const char *rig_user;
 const char *rig_open_folders;
 char *rig_output[RIG_NODES];
 char rig_departures[4096];
@@ -36,6 +37,7 @@ static void on_event(void *state, struct sim_env *env, const struct sim_event *e
         char folder[4096] = "/";
         *machine = machine_boot(env, &(struct machine_options){.cpus = 1,
                                                                .memory_bytes = rig_memory_bytes,
+                                                               .user = rig_user,
                                                                .open_folders = rig_open_folders});
         (void)machine_start(*machine, rig_commands[sim_self(env)],
                             getcwd(folder, sizeof folder) ? folder : "/",

@@ -8,7 +8,8 @@
 #define RIG_NODES 4
 
 extern const char *rig_commands[RIG_NODES];
-extern uint64_t rig_memory_bytes;    /* 1 GiB unless changed. */
+extern uint64_t rig_memory_bytes; /* 1 GiB unless changed. */
+extern const char *rig_user;
 extern const char *rig_open_folders; /* As in struct machine_options. */
 /* Of the last run, a line each: standard output and error, "ended: ..." and
  * "failed: ...". */
