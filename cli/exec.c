@@ -109,8 +109,7 @@ static const struct sim_node_kind kind = {
     .event = on_event,
     .stopped = on_stopped,
     .protocols = (const struct sim_protocol *const[]){&machine_protocol, NULL},
-    .streams = true,
-    .hears_closing = true};
+    .streams = true};
 
 static void print_departures(const struct sim_world *world)
 {

@@ -140,6 +140,7 @@ sim_sources = files(
   'net/fate.c',
   'net/net.c',
   'net/net_link.c',
+  'net/stack.c',
   'net/stream.c',
   'net/stream_recovery.c',
   'net/stream_sender.c',

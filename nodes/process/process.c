@@ -423,7 +423,6 @@ const struct sim_node_kind process_kind = {
     .fact_count = sizeof facts / sizeof *facts,
     .streams = true,
     .protocols = (const struct sim_protocol *const[]){&services_protocol, &machine_protocol, NULL},
-    .hears_closing = true,
     .tells = workloads_tells,
     .tell_count = WORKLOADS_TELLS,
     .replies = (const char *const[]){"reply", NULL},

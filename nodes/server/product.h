@@ -65,7 +65,6 @@ struct server_description {
     uint32_t port;            /* 0: any. */
     uint32_t objects;         /* A bit for each enum sim_object. */
     uint64_t settle_ns;
-    bool linux_timers;
     const char *checks[SERVER_CHECKS_MAX + 1];
     struct server_rule rules[SERVER_RULES_MAX];
     uint32_t rule_count;

@@ -175,7 +175,6 @@ static void boot(struct server *server, struct sim_env *env)
         .memory_bytes = (uint64_t)sim_setting(env, SERVER_MEMORY),
         .user = given_or(env, SERVER_USER, NULL),
         .open_folders = given_or(env, SERVER_OPEN_FOLDERS, NULL),
-        .linux_timers = description->linux_timers,
     };
     sim_observe(env, SIM_NOBODY,
                 &(struct server_observation){SERVER_BOOTED, .again = sim_boots(env) > 1});
@@ -418,7 +417,6 @@ const struct sim_node_kind server_kind = {
     .commands = (const char *const[]){"terminate", NULL},
     .command_summaries = (const char *const[]){"Sends SIGTERM, so that the server stops in order."},
     .streams = true,
-    .hears_closing = true,
     .protocols = (const struct sim_protocol *const[]){&machine_protocol, NULL},
     .replies = (const char *const[]){NULL},
     .objects = UINT32_C(1) << SIM_OBJECT_REGISTER | UINT32_C(1) << SIM_OBJECT_LIST |

@@ -87,7 +87,6 @@ struct machine {
     struct disk *disk;
     struct guest_shared shared;
     uint32_t cpus;
-    bool linux_timers;
     uint64_t memory_bytes;
     uint32_t timer;
     struct program *programs;
@@ -112,10 +111,7 @@ struct machine {
     struct epoll *epolls;
     struct pipe *named_pipes;
     struct bytes owner_signals;
-    struct socket *sockets;
     struct segment *segments;
-    uint32_t next_port;
-    uint32_t unix_ports;
     struct queued_notice *notices;
     struct queued_notice *last_notice;
     struct queued_notice *taken;

@@ -95,11 +95,10 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     m->read_input = options->read_input;
     m->write_output = options->write_output;
     m->cpus = options->cpus;
-    m->linux_timers = options->linux_timers;
     m->memory_bytes = options->memory_bytes;
     m->timer = sim_timers(env, 1);
     m->buffer = disk_alloc(TRANSFER_BYTES);
-    m->next_port = sim_random_u32(env) >> 16;
+    network_attach(m);
     m->idle = true;
     guest_watch_open();
     if (!guest_shared_open(&m->shared)) {
@@ -135,6 +134,7 @@ void machine_stop(struct machine *machine)
     }
     debugger_look(m);
     processes_sweep(m);
+    network_detach(m);
     tasks_halt(m);
     segments_release(m, true);
     struct machine **link = &machines;
@@ -258,15 +258,13 @@ void machine_run(struct machine *machine)
 bool machine_event(struct machine *machine, const struct sim_event *event)
 {
     scheduler_set_clocks(machine);
-    if (event->kind == SIM_EVENT_MESSAGE && event->protocol == &machine_protocol) {
-        network_receive(machine, event->from, event->message_kind, event->data, event->size_bytes);
-    } else if (event->kind == SIM_EVENT_SYNCED) {
+    /* The network stack has taken a packet already. */
+    const bool is_packet = event->kind == SIM_EVENT_MESSAGE && event->protocol == &machine_protocol;
+    if (event->kind == SIM_EVENT_SYNCED) {
         sync_finish(machine, event->token, event->status == SIM_OK);
-    } else if (event->kind == SIM_EVENT_CLOSED) {
-        network_closed(machine, event->from);
     } else if (event->kind == SIM_EVENT_TIMER && event->timer == machine->timer) {
         machine->stops = false;
-    } else if (event->kind != SIM_EVENT_RESUME) {
+    } else if (event->kind != SIM_EVENT_RESUME && !is_packet) {
         return false;
     }
     scheduler_run(machine);

@@ -10,7 +10,7 @@
  * The programs see the real file system, but whatever they change is kept on the node's simulated
  * disk. /data is empty at the first boot. Every node's name resolves to its address.
  *
- * A kind that uses a machine lists machine_protocol, and sets `streams`, `hears_closing` and
+ * A kind that uses a machine lists machine_protocol, and sets `streams` and
  * `stopped`. The machine takes one timer with sim_timers(), and all of the node's disk syncs. */
 #ifndef NODES_SUPERVISOR_MACHINE_H
 #define NODES_SUPERVISOR_MACHINE_H
@@ -35,8 +35,7 @@ struct machine_options {
      * bytes read, and 0 or -errno. */
     long (*read_input)(void *data, size_t size_bytes);
     long (*write_output)(int file, const void *data, size_t size_bytes);
-    const char *user;  /* Of all programs: "USER[:GROUP]", by name or number. NULL or "": 1000. */
-    bool linux_timers; /* Old TCP connections back off, and epoll_wait() has Linux's slack. */
+    const char *user; /* Of all programs: "USER[:GROUP]", by name or number. NULL or "": 1000. */
 };
 
 /* Call at SIM_EVENT_BOOT. The disk is as the last crash, kill or wipe left it. The machine keeps
@@ -73,7 +72,7 @@ void machine_signal(struct machine *machine, uint32_t program, int signal);
 /* Run threads until all wait or a short slice of virtual time is spent. A timer continues. */
 void machine_run(struct machine *machine);
 
-/* If the event is the machine's (its timer, its protocol, a sync, a closed connection, the end of a
+/* If the event is the machine's (its timer, its protocol, a sync, the end of a
  * pause), handle it, call machine_run() and return true. */
 bool machine_event(struct machine *machine, const struct sim_event *event);
 

@@ -11,7 +11,7 @@ enum machine_notice_kind {
     MACHINE_OUTPUT,  /* text: a line of standard output, without its end */
     MACHINE_LOG,     /* text: a line of standard error */
     MACHINE_ENDED,   /* status: as waitpid() gives it; text: "exited with code 1" */
-    MACHINE_LISTENS, /* status: a TCP port on which the program has begun to listen */
+    MACHINE_LISTENS, /* status: a TCP or UDP port that it has begun to serve; 0: a Unix socket */
     MACHINE_REPORT,  /* text: the summary of a sanitizer's report */
     /* The machine cannot go on. text: the rest of a sentence whose subject is the program, such as
      * "writes output endlessly". */

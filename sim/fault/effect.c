@@ -312,6 +312,10 @@ static bool reset(struct sim_world *world, uint32_t from, uint32_t to)
 static void disconnect(struct sim_world *world, uint32_t fault, uint32_t node)
 {
     for (uint32_t peer = 0; peer < world->node_count; peer++) {
+const bool here = sim_stack_disconnect(&world->nodes[node], peer);
+if (sim_stack_disconnect(&world->nodes[peer], node) || here) {
+sim_fault_note(world, fault, SIM_STRUCK);
+}
         if (reset(world, node, peer) || reset(world, peer, node)) {
             sim_fault_note(world, fault, SIM_STRUCK);
             sim_net_close(world, node, peer);

@@ -327,6 +327,7 @@ void sim_host_crash(struct sim_world *world, uint32_t node)
         return;
     }
     go_down(world, env);
+    sim_stack_release(env);
     const uint32_t lost =
         sim_disk_crash(env->disk) + sim_host_tell_outside(env, SIM_DISK_POWER_CUT);
     env->data_lost_ns = lost > 0 ? world->now_ns : env->data_lost_ns;
@@ -339,6 +340,7 @@ static void close_files(struct sim_world *world, struct sim_env *env)
 {
     env->refuses = true;
     sim_net_close_all(world, env->id);
+    sim_stack_close_files(env);
 }
 
 /* The process ends, but its machine keeps running, and keeps all disk writes, synced or not. */
@@ -394,10 +396,9 @@ void sim_host_leave(struct sim_world *world, uint32_t node)
     go_down(world, env);
     (void)sim_disk_crash(env->disk); /* A lying disk still loses writes. */
     (void)sim_host_tell_outside(env, SIM_DISK_SHUT_DOWN);
-    env->refuses = true;
     sim_world_record(world, SIM_REC_LEAVE, node, SIM_NOBODY, 0, 0, env->incarnation, 0);
     sim_checks_crashed(world->nodes[node].checks, node);
-    sim_net_close_all(world, node);
+    close_files(world, env);
 }
 
 void sim_host_pause(struct sim_world *world, uint32_t node)

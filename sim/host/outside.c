@@ -64,16 +64,3 @@ bool sim_node_speaks(const struct sim_env *env, uint32_t node, const struct sim_
     }
     return false;
 }
-
-void sim_use_shared_streams(struct sim_env *env)
-{
-    env->shares_streams = true;
-}
-
-void sim_send_on(struct sim_env *env, bool stream, uint32_t to, const struct sim_protocol *protocol,
-                 uint32_t message, const void *data, uint32_t size_bytes)
-{
-    env->world->transport = stream ? SIM_TRANSPORT_STREAM : SIM_TRANSPORT_DATAGRAM;
-    sim_send_as(env, to, protocol, message, data, size_bytes);
-    env->world->transport = SIM_TRANSPORT_KIND;
-}

@@ -21,14 +21,4 @@ uint32_t sim_server_count(const struct sim_env *env); /* Nodes that are not clie
 const char *sim_node_name(const struct sim_env *env, uint32_t node);
 bool sim_node_speaks(const struct sim_env *env, uint32_t node, const struct sim_protocol *protocol);
 
-/* The node's streams carry the TCP connections of a real program. They then give up as late as
- * Linux does, unless the link has its own `user_timeout`. All connections between two hosts share
- * a stream, so it retransmits at least once a second, as a new connection would. A node that
- * reports each new connection can use sim_use_linux_tcp() of sim/process.h instead. */
-void sim_use_shared_streams(struct sim_env *env);
-
-/* As sim_send_as(), on a stream or as a datagram, whatever the link's `transport` is. */
-void sim_send_on(struct sim_env *env, bool stream, uint32_t to, const struct sim_protocol *protocol,
-                 uint32_t message, const void *data, uint32_t size_bytes);
-
 #endif

@@ -282,6 +282,9 @@ void sim_fate_next(struct sim_world *world, struct sim_link *link, uint32_t from
 {
     link->ordinal++;
     *fate = (struct sim_fate){.flags = 0};
+    if (SIM_UNLIKELY(world->packet == SIM_PACKET_RESENT) && link->last_arrival_ns < world->now_ns) {
+        link->bad_state = false; /* Bursts are shorter than timeouts. */
+    }
     if (SIM_LIKELY(link->set->certain)) {
         sim_rng_skip(&link->rng, SIM_FATE_OUTPUTS);
         fate->delay_ns = certain_delay_ns(link);
@@ -306,6 +309,13 @@ static bool is_lost(struct sim_link *link, bool after_pause, struct sim_rng *rng
         link->bad_state = ppm_of(state_output) < enter * SIM_PPM / (enter + knobs->burst_leave_ppm);
     }
     return is_hit(loss_output, loss_ppm_now(link, knobs, burst_output));
+}
+
+uint64_t sim_fate_ack_delay_ns(const struct sim_world *world, struct sim_link *link)
+{
+    struct sim_rng own;
+    sim_rng_derive_hashed(&own, world->seed, sim_mix64(link->fate_key - ++link->acks));
+    return is_lost(link, false, &own) ? SIM_NEVER : delay_of(link, &own);
 }
 
 uint64_t sim_fate_round_trip_ns(const struct sim_world *world, const struct sim_link *link,

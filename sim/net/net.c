@@ -23,7 +23,8 @@ static inline struct sim_message *message_new(struct sim_world *world, uint32_t 
                               .data_bytes = data_bytes,
                               .sent_ns = world->now_ns,
                               .copies = 1,
-                              .keep_alive = world->sending};
+                              .keep_alive = world->sending,
+                              .packet = world->packet};
     if (data_bytes > 0) {
         memcpy(m->data, data, data_bytes);
     }
@@ -109,9 +110,8 @@ static uint32_t resolve(struct sim_world *world, struct sim_link *link, uint32_t
 bool sim_net_is_stream(const struct sim_world *world, const struct sim_link_knobs *knobs,
                        uint32_t from, uint32_t to)
 {
-    const uint32_t transport = world->transport ? world->transport : knobs->transport;
-    if (transport != SIM_TRANSPORT_KIND) {
-        return transport == SIM_TRANSPORT_STREAM;
+    if (knobs->transport != SIM_TRANSPORT_KIND) {
+        return knobs->transport == SIM_TRANSPORT_STREAM;
     }
     const struct sim_node_kind *kind = world->nodes[from].kind;
     if (!kind) {
@@ -120,10 +120,15 @@ bool sim_net_is_stream(const struct sim_world *world, const struct sim_link_knob
     return kind && kind->streams;
 }
 
+static bool keeps_order(const struct sim_message *m)
+{
+    return m->stream || m->packet >= SIM_PACKET_SEGMENT;
+}
+
 static void arrive_at(struct sim_world *world, struct sim_link *link, struct sim_message *m,
                       uint64_t when)
 {
-    if (m->stream) {
+    if (keeps_order(m)) {
         when = when > link->last_arrival_ns ? when : link->last_arrival_ns;
         link->last_arrival_ns = when;
     }
@@ -270,13 +275,13 @@ void sim_net_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t 
     if (SIM_UNLIKELY(!m)) {
         return;
     }
-    m->stream = sim_net_is_stream(world, &link->set->knobs, from, to);
+    m->stream = !m->packet && sim_net_is_stream(world, &link->set->knobs, from, to);
     m->epoch = sim_stream_epoch(world, link, from, to);
     m->address = resolve(world, link, from, to);
     struct sim_fate fate;
-    sim_fate_next(world, link, from, to, kind, m->stream, &fate);
+    sim_fate_next(world, link, from, to, kind, keeps_order(m), &fate);
     m->ordinal = link->ordinal;
-    m->fate = fate.flags;
+    m->fate = fate.flags | (m->packet == SIM_PACKET_RESENT ? SIM_FATE_RETRANSMITTED : 0);
     if (m->stream && SIM_UNLIKELY(fate.flags)) {
         stream_fate(link, m, &fate);
     }
@@ -326,6 +331,9 @@ bool sim_net_deliver(struct sim_world *world, struct sim_message *m)
     struct sim_env *receiver = &world->nodes[m->to];
     const struct sim_link *link = world->nodes[m->from].links[m->to];
     if (!receiver->up) {
+        if (m->packet && !is_forged(m)) {
+            sim_stack_receive(world, m, false);
+        }
         if (receiver->refuses && m->stream) {
             sim_net_close(world, m->from, m->to);
         }
@@ -345,10 +353,13 @@ bool sim_net_deliver(struct sim_world *world, struct sim_message *m)
         return true;
     }
     if (SIM_UNLIKELY(world->holds) && sim_faults_hold(world, m)) {
+        if (m->packet) {
+            sim_stack_receive(world, m, true);
+        }
         return true;
     }
     /* A stream's receiver closes its window instead, and the messages wait (RFC 9293, 3.8.6). */
-    if (receiver->cpu.backlog_messages && !m->stream &&
+    if (receiver->cpu.backlog_messages && !keeps_order(m) &&
         receiver->run_count >= receiver->cpu.backlog_messages) {
         sim_net_drop(world, m, SIM_DROP_BACKLOG);
         return true;
@@ -357,6 +368,9 @@ bool sim_net_deliver(struct sim_world *world, struct sim_message *m)
     world->metrics.forged_accepted += is_forged(m);
     sim_world_record(world, SIM_REC_DELIVER, m->to, m->from, m->kind, m->size_bytes,
                      m->ordinal << 8 | m->fate, world->now_ns - m->sent_ns);
+    if (SIM_UNLIKELY(m->packet)) {
+        sim_stack_receive(world, m, false);
+    }
     if (receiver->kind) {
         sim_host_receive(world, receiver, SIM_PEND_ARRIVE, (uintptr_t)m, m->size_bytes);
         return true;
@@ -381,6 +395,11 @@ void sim_net_arrive(struct sim_world *world, const struct sim_pending *event)
         if (SIM_UNLIKELY(!sim_net_deliver(world, m))) {
             sim_stream_refused(world, s);
         }
+    } else if (SIM_UNLIKELY(m->packet == SIM_PACKET_ACK)) {
+        if (!cut) {
+            sim_stack_receive(world, m, false);
+        }
+        sim_net_release(world, m);
     } else if (SIM_UNLIKELY(cut)) {
         sim_net_drop(world, m, SIM_DROP_CUT);
     } else {

@@ -1,6 +1,6 @@
 /* Effective parameters of a link, from the plan's rules and the active faults, and its random
  * stream. A link is created when it is first used. */
-#include "sim/world/world_internal.h"
+#include "sim/net/stream.h"
 
 enum sim_status sim_net_init(struct sim_world *world)
 {
@@ -46,12 +46,6 @@ static const struct sim_knob_set *intern(struct sim_world *world,
     return set;
 }
 
-static bool is_shared(const struct sim_world *world, uint32_t from, uint32_t to)
-{
-    return from < world->server_count && to < world->server_count &&
-           (world->nodes[from].shares_streams || world->nodes[to].shares_streams);
-}
-
 /* The knobs between two nodes without faults: the standard values, changed by the plan's rules in
  * order. */
 static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32_t from,
@@ -62,8 +56,8 @@ static const struct sim_knob_set *standard_knobs(struct sim_world *world, uint32
     memcpy(&knobs, &world->link_defaults, sizeof knobs);
     const bool like_linux = from < world->server_count && to < world->server_count &&
                             (world->nodes[from].linux_tcp || world->nodes[to].linux_tcp);
-    if (is_shared(world, from, to) || like_linux) {
-        knobs.user_timeout_ns = 924 * SIM_S; /* Linux's tcp_retries2 = 15. */
+    if (like_linux) {
+        knobs.user_timeout_ns = SIM_LINUX_TIMEOUT_NS;
     }
     const struct sim_plan *plan = world->plan;
     for (uint32_t i = 0; i < plan->link_count; i++) {
@@ -86,6 +80,7 @@ static void line_changed(struct sim_world *world, struct sim_link *link, uint64_
     const uint64_t rate = link->set->knobs.bytes_per_second;
     link->changed_ns = world->now_ns;
     link->last_arrival_ns = 0;
+    link->last_ack_ns = 0;
     if (link->busy_until_ns > world->now_ns) {
         const uint64_t left_ns = link->busy_until_ns - world->now_ns;
         link->busy_until_ns =
@@ -115,7 +110,6 @@ static void link_update(struct sim_world *world, struct sim_link *link, uint32_t
 {
     const struct sim_plan *plan = world->plan;
     const size_t pair = (size_t)world->nodes[from].zone * plan->zone_count + world->nodes[to].zone;
-    link->shared = is_shared(world, from, to);
     link->base_ns = plan->base_ns ? plan->base_ns[pair] : 0;
     link->price_nano_per_gb = plan->price_nano_per_gb ? plan->price_nano_per_gb[pair] : 0;
     const struct sim_knob_set *standard = standard_knobs(world, from, to);

@@ -19,10 +19,12 @@
 #ifndef SIM_STREAM_H
 #define SIM_STREAM_H
 
+#include "sim/net/stack.h"
 #include "sim/world/world_internal.h"
 
 #define SIM_STREAM_MSS 1448 /* Ethernet's 1500 bytes without the headers of IP and TCP. */
 #define SIM_STREAM_RTO_MIN_NS (200 * SIM_MS) /* Linux's TCP_RTO_MIN. */
+#define SIM_LINUX_TIMEOUT_NS (924 * SIM_S)   /* Linux's tcp_retries2 = 15. */
 #define SIM_STREAM_RECENT 8 /* Packets on the fast path whose acknowledgements may be due. */
 
 /* Sent and not acknowledged: one packet, or several sent together of which none is lost. */
@@ -207,6 +209,8 @@ struct sim_journey { /* A packet and its acknowledgement. */
     uint64_t delay_ns;
     uint64_t ack_delay_ns;
 };
+/* Of a stack's next acknowledgement; SIM_NEVER if it is lost. */
+uint64_t sim_fate_ack_delay_ns(const struct sim_world *world, struct sim_link *link);
 /* A sample of the round-trip time. */
 uint64_t sim_fate_round_trip_ns(const struct sim_world *world, const struct sim_link *link,
                                 const struct sim_link *back, uint64_t name);

@@ -49,7 +49,7 @@ void sim_sender_estimate_round_trip(struct sim_world *world, struct sim_stream *
 
 bool sim_sender_is_eager(const struct sim_stream *s)
 {
-    return s->link->shared || (s->segments ? s->segments->start : s->sent) < s->opening_end;
+    return (s->segments ? s->segments->start : s->sent) < s->opening_end;
 }
 
 uint64_t sim_sender_timeout_ns(const struct sim_stream *s)
@@ -105,14 +105,14 @@ static void set_timeout(struct sim_world *world, struct sim_stream *s, enum sim_
 
 /* Linux's timer wheel is the coarser the longer a timer runs, and always rounds up (calc_index() in
  * kernel/time/timer.c). So the seventh attempt comes after 13.3 s, not after 12.8 s. */
-static uint64_t on_wheel_ns(const struct sim_world *world, uint64_t timeout_ns)
+uint64_t sim_linux_timer_ns(uint64_t now_ns, uint64_t timeout_ns)
 {
     const uint64_t whole_ns = (timeout_ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
     uint64_t step_ns = JIFFY_NS;
     while (whole_ns >= 63 * step_ns) {
         step_ns *= 8;
     }
-    return whole_ns + step_ns - (world->now_ns + whole_ns) % step_ns;
+    return whole_ns + step_ns - (now_ns + whole_ns) % step_ns;
 }
 
 void sim_sender_set_retransmission(struct sim_world *world, struct sim_stream *s)
@@ -120,7 +120,7 @@ void sim_sender_set_retransmission(struct sim_world *world, struct sim_stream *s
     const uint64_t timeout_ns = sim_sender_timeout_ns(s);
     const bool like_linux = world->nodes[s->from].linux_tcp || world->nodes[s->to].linux_tcp;
     set_timeout(world, s, SIM_TIMER_RETRANSMIT,
-                like_linux ? on_wheel_ns(world, timeout_ns) : timeout_ns);
+                like_linux ? sim_linux_timer_ns(world->now_ns, timeout_ns) : timeout_ns);
 }
 
 /* A tail loss probe after two round trips, but no later than the retransmission timeout, which

@@ -373,6 +373,9 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
     case SIM_PEND_EXIT:
         sim_host_exited(world, event);
         break;
+    case SIM_PEND_STACK:
+ sim_stack_ring(&world->nodes[event->target]);
+ break;
     case SIM_PEND_CLOSED:
         sim_net_closed(world, event);
         break;
@@ -418,7 +421,8 @@ void sim_world_close(struct sim_world *world)
         struct sim_env *env = &world->nodes[i];
         if (env->kind->stopped) {
             env->kind->stopped(env->state);
-            (void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
+sim_stack_release(env);
+(void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
         }
     }
 }

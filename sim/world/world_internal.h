@@ -36,6 +36,7 @@ enum sim_pending_kind {
     SIM_PEND_CLOSED,   /* data: the peer that closed a connection; data2: incarnation */
     SIM_PEND_EXIT, /* data: incarnation; the process ends; data2: 1: a killed one closes its files
                     */
+    SIM_PEND_STACK, /* The alarm of the node's network stack. */
 };
 
 /* A keep-alive is the first message of its kind that a node sends to a peer when a timer fires, and
@@ -58,6 +59,7 @@ struct sim_message {
     uint32_t copies;  /* Pending deliveries and records of adversaries that share this block. */
     bool stream;
     uint8_t keep_alive; /* enum sim_keep_alive */
+    uint8_t packet; /* enum sim_packet_class */
     uint32_t data_bytes;
     uint64_t start;           /* Its first byte's place in the stream. */
     struct sim_message *next; /* In a stream's list. */
@@ -94,12 +96,13 @@ struct sim_link {
     uint32_t breaks;              /* Broken connections, except by crashes. */
     uint64_t last_arrival_ns;     /* Packets of a stream keep their order, */
     uint64_t changed_ns;          /* except those sent before the link last changed. */
+    uint64_t last_ack_ns; /* So do the acknowledgements of a stack, */
+    uint64_t acks; /* which have ordinals of their own. */
     uint64_t resolved_until_ns;   /* DNS. */
     struct sim_message *recorded; /* By an adversary, to replay; NULL. */
     uint32_t resolved_address;
     uint32_t keep_alive_kinds; /* Bits by kind: those sent by */
     uint64_t keep_alive_event; /* the node event of this number. */
-    bool shared;               /* Its stream carries many connections: sim/host/outside.h. */
     bool bad_state;            /* Gilbert-Elliott. */
     bool unreported;           /* A cut hides from its sender that a connection has ended. */
     bool overridden;           /* Some fate override concerns this link. */
@@ -198,7 +201,7 @@ struct sim_env {
     uint64_t close_delay_ns; /* sim_set_close_delay() */
     uint64_t data_lost_ns;   /* When its disk last lost or corrupted data; 0: never. */
     struct sim_outside_disk outside;
-    bool shares_streams; /* sim_use_shared_streams() */
+    struct sim_stack *stack; /* sim/net/stack.h */
     bool linux_tcp;      /* sim_use_linux_tcp() */
 };
 
@@ -259,7 +262,7 @@ struct sim_world {
     char *notes;                    /* Lines of sim_note(); NULL: none. */
     struct sim_departure *departures;
     bool real_clock;   /* sim_uses_real_clock() was called. */
-    uint8_t transport; /* Its enum sim_transport, if the sender chose one. */
+    uint8_t packet; /* The enum sim_packet_class of the message being sent. */
     bool ended;
     bool out_of_memory;
     bool faults_due; /* Faults tied to calls strike when this step ends. */
@@ -438,6 +441,13 @@ static inline bool sim_net_is_cut(const struct sim_world *world, uint32_t from, 
 /* ---- stream.c, stream_timer.c ------------------------------------------------------------ */
 void sim_stream_packet(struct sim_world *world, const struct sim_pending *event);
 void sim_stream_timer(struct sim_world *world, const struct sim_pending *event);
+
+/* ---- stack.c: these do nothing for a node without a stack -------------------------------- */
+void sim_stack_receive(struct sim_world *world, const struct sim_message *m, bool is_held);
+void sim_stack_ring(struct sim_env *env);
+void sim_stack_close_files(struct sim_env *env);
+bool sim_stack_disconnect(struct sim_env *env, uint32_t peer);
+void sim_stack_release(struct sim_env *env);
 
 /* ---- net_link.c ------------------------------------------------------------------------ */
 enum sim_status sim_net_init(struct sim_world *world);

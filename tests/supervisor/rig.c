@@ -71,8 +71,7 @@ void rig_plan(struct stage *s, uint32_t nodes)
                                               .event = on_event,
                                               .stopped = on_stopped,
                                               .protocols = protocols,
-                                              .streams = true,
-                                              .hears_closing = true};
+                                              .streams = true};
     stage_plan(s, nodes, 0);
     for (uint32_t i = 0; i < nodes; i++) {
         s->plan.nodes[i].kind = &kind;

@@ -123,8 +123,11 @@ static long on_close(struct thread *t)
     if (!first_file(t)) {
         return -EBADF;
     }
-    descriptor_set(t->machine, t->process, int_argument(t, 0), NULL, false);
-    return 0;
+    const long result = socket_linger(t, first_file(t));
+    if (!t->again) {
+        descriptor_set(t->machine, t->process, int_argument(t, 0), NULL, false);
+    }
+    return result;
 }
 
 static long on_close_range(struct thread *t)

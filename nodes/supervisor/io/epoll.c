@@ -3,7 +3,8 @@
 
 #include <sys/epoll.h>
 
-#define EVENTS_MAX 256 /* Returned by one call. */
+#define NESTING_MAX 4
+#define OUTPUT_EVENTS ((uint32_t)(EPOLLOUT | EPOLLWRNORM | EPOLLWRBAND))
 
 struct interest {
     int descriptor;
@@ -33,7 +34,7 @@ static uint32_t ready_events(const struct interest *interest)
         return 0;
     }
     const uint32_t events = file_events(file) & wanted;
-    const bool is_news = (input && events & ~(uint32_t)EPOLLOUT) || (output && wanted & EPOLLOUT);
+    const bool is_news = (input && events & ~OUTPUT_EVENTS) || (output && wanted & OUTPUT_EVENTS);
     return !by_edge || is_news ? events : 0;
 }
 
@@ -73,6 +74,10 @@ void epolls_forget(struct machine *m, const struct file *file)
 
 static long on_epoll_create(struct thread *t)
 {
+    if (t->call == SYS_epoll_create ? int_argument(t, 0) <= 0
+                                    : int_argument(t, 0) & ~EPOLL_CLOEXEC) {
+        return -EINVAL;
+    }
     struct epoll *epoll = file_new(t->machine, &epoll_type, sizeof *epoll, O_RDWR);
     epoll->next = t->machine->epolls;
     t->machine->epolls = epoll;
@@ -80,16 +85,30 @@ static long on_epoll_create(struct thread *t)
                           t->call == SYS_epoll_create1 && t->arguments[0] & EPOLL_CLOEXEC);
 }
 
-/* Is `target` the file, or watched by it? */
-static bool reaches(const struct file *file, const struct file *target)
+/* Is `target` the file, or watched by it? Also true if epolls are nested too deeply. */
+static bool reaches(const struct file *file, const struct file *target, int depth)
 {
     const struct epoll *epoll = (const struct epoll *)file;
     for (size_t i = 0; file->type == &epoll_type && i < epoll->count; i++) {
-        if (reaches(epoll->interests[i].file, target)) {
+        if (depth > NESTING_MAX || reaches(epoll->interests[i].file, target, depth + 1)) {
             return true;
         }
     }
     return file == target;
+}
+
+static long check_change(const struct epoll *epoll, int operation, const struct interest *interest)
+{
+    const uint32_t events = interest->wanted.events;
+    if (!interest->file->type->events) {
+        return -EPERM;
+    }
+    if (epoll->file.type != &epoll_type || interest->file == &epoll->file ||
+        operation < EPOLL_CTL_ADD || operation > EPOLL_CTL_MOD ||
+        (events & EPOLLEXCLUSIVE && (operation == EPOLL_CTL_MOD || events & EPOLLONESHOT))) {
+        return -EINVAL;
+    }
+    return operation == EPOLL_CTL_ADD && reaches(interest->file, &epoll->file, 1) ? -ELOOP : 0;
 }
 
 static long on_epoll_ctl(struct thread *t)
@@ -101,11 +120,13 @@ static long on_epoll_ctl(struct thread *t)
     if (!epoll || !interest.file) {
         return -EBADF;
     }
-    if (!interest.file->type->events) {
-        return -EPERM;
+    if (operation != EPOLL_CTL_DEL &&
+        !get(t, t->arguments[3], &interest.wanted, sizeof interest.wanted)) {
+        return -EFAULT;
     }
-    if (epoll->file.type != &epoll_type || reaches(interest.file, &epoll->file)) {
-        return -EINVAL;
+    const long error = check_change(epoll, operation, &interest);
+    if (error) {
+        return error;
     }
     size_t i = 0;
     while (i < epoll->count && (epoll->interests[i].file != interest.file ||
@@ -119,13 +140,11 @@ static long on_epoll_ctl(struct thread *t)
         epoll->interests[i] = epoll->interests[--epoll->count];
         return 0;
     }
-    if (!get(t, t->arguments[3], &interest.wanted, sizeof interest.wanted)) {
-        return -EFAULT;
-    }
     if (operation == EPOLL_CTL_ADD) {
         epoll->interests = disk_resize(epoll->interests, ++epoll->count * sizeof interest);
     }
-    if (interest.file->type == &epoll_type) { /* It counts no edges. */
+    if (interest.file->type == &epoll_type && interest.wanted.events & EPOLLET) {
+        call_uses(t, "EPOLLET on an epoll");
         interest.wanted.events &= ~(uint32_t)EPOLLET;
     }
     epoll->interests[i] = interest;
@@ -161,7 +180,7 @@ static long set_timeout(struct thread *t)
     if (precise ? t->arguments[3] != 0 : int_argument(t, 3) >= 0) {
         /* 0.1 %, and at most 100 ms (select_estimate_accuracy() in fs/select.c). A program that
          * asks whether more than its timeout has passed would otherwise wait twice. */
-        const uint64_t slack_ns = t->machine->linux_timers ? sim_min(ns / 1000, 100 * SIM_MS) : 0;
+        const uint64_t slack_ns = sim_min(ns / 1000, 100 * SIM_MS);
         time_set_deadline(t, now_ns(t->machine) + ns + slack_ns);
     }
     return signal_replace_mask(t, t->call == SYS_epoll_wait ? 0 : t->arguments[4]);
@@ -173,9 +192,10 @@ static long on_epoll_wait(struct thread *t)
     if (!file || file->type != &epoll_type || int_argument(t, 2) <= 0) {
         return file ? -EINVAL : -EBADF;
     }
-    struct epoll_event events[EVENTS_MAX];
+    struct epoll_event *events = (struct epoll_event *)t->machine->buffer;
     const size_t count =
-        collect((struct epoll *)file, events, sim_min((uint32_t)t->arguments[2], EVENTS_MAX));
+        collect((struct epoll *)file, events,
+                sim_min((uint32_t)t->arguments[2], TRANSFER_BYTES / sizeof *events));
     if (count > 0) {
         return put(t, t->arguments[1], events, count * sizeof *events) ? -EFAULT : (long)count;
     }

@@ -3,11 +3,9 @@
 
 #include <sys/socket.h>
 
-#define PARTS_MAX 1024
-
 /* The transfer's parts without their first `done_bytes`. */
 static size_t rest_of(const struct thread *t, const struct transfer *transfer,
-                      struct iovec rest[PARTS_MAX])
+                      struct iovec rest[IOV_MAX])
 {
     size_t skip = t->done_bytes;
     for (size_t i = 0; i < transfer->part_count; i++) {
@@ -21,7 +19,7 @@ static size_t rest_of(const struct thread *t, const struct transfer *transfer,
 
 long transfer_take(struct thread *t, const struct transfer *transfer, size_t size_bytes)
 {
-    struct iovec rest[PARTS_MAX];
+    struct iovec rest[IOV_MAX];
     const struct iovec here = {t->machine->buffer, sim_min(size_bytes, TRANSFER_BYTES)};
     if (transfer->is_own) {
         size_bytes = sim_min(here.iov_len, transfer->size_bytes - t->done_bytes);
@@ -36,7 +34,7 @@ long transfer_take(struct thread *t, const struct transfer *transfer, size_t siz
 long transfer_give(struct thread *t, const struct transfer *transfer, const void *data,
                    size_t size_bytes)
 {
-    struct iovec rest[PARTS_MAX];
+    struct iovec rest[IOV_MAX];
     const struct iovec here = {(void *)data, size_bytes};
     if (transfer->is_own) {
         size_bytes = sim_min(size_bytes, transfer->size_bytes - t->done_bytes);
@@ -48,18 +46,44 @@ long transfer_give(struct thread *t, const struct transfer *transfer, const void
     return count < 0 ? -EFAULT : count;
 }
 
-static long carry_out(struct thread *t, bool writes, struct transfer *transfer)
+long transfer_get_parts(const struct thread *t, struct transfer *transfer, struct iovec *parts,
+                        uint64_t address, uint64_t count)
+{
+    if (count > IOV_MAX || !get(t, address, parts, count * sizeof *parts)) {
+        return count > IOV_MAX ? -EINVAL : -EFAULT;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].iov_len > SSIZE_MAX) {
+            return -EINVAL;
+        }
+        parts[i].iov_len = sim_min(parts[i].iov_len, TRANSFER_BYTES_MAX - transfer->size_bytes);
+        transfer->size_bytes += parts[i].iov_len;
+    }
+    transfer->parts = parts;
+    transfer->part_count = count;
+    return 0;
+}
+
+bool file_permits(const struct file *file, bool writes)
+{
+    return file && !(file->flags & O_PATH) &&
+           (file->flags & O_ACCMODE) != (writes ? O_RDONLY : O_WRONLY);
+}
+
+bool file_has_offset(const struct file *file)
+{
+    return file->inode && !file->type->events;
+}
+
+static long carry_out(struct thread *t, bool writes, bool placed, struct transfer *transfer)
 {
     struct file *file = first_file(t);
-    if (!file || file->flags & O_PATH ||
-        (file->flags & O_ACCMODE) == (writes ? O_RDONLY : O_WRONLY)) {
+    transfer->offset = placed ? (int64_t)t->arguments[3] : -1;
+    if (placed && (transfer->offset < 0 || (file && !file_has_offset(file)))) {
+        return transfer->offset < 0 ? -EINVAL : -ESPIPE;
+    }
+    if (!file || !file_permits(file, writes)) {
         return -EBADF;
-    }
-    if (transfer->offset != -1 && (!file->inode || transfer->offset < 0)) {
-        return file->inode ? -EINVAL : -ESPIPE;
-    }
-    for (size_t i = 0; i < transfer->part_count; i++) {
-        transfer->size_bytes += sim_min(transfer->parts[i].iov_len, INT_MAX);
     }
     if (writes) {
         return file->type->write ? file->type->write(t, file, transfer) : -EINVAL;
@@ -67,145 +91,37 @@ static long carry_out(struct thread *t, bool writes, struct transfer *transfer)
     return file->type->read ? file->type->read(t, file, transfer) : -EINVAL;
 }
 
-static long carry_out_parts(struct thread *t, bool writes, uint64_t address, uint64_t count,
-                            struct transfer *transfer)
-{
-    struct iovec parts[PARTS_MAX];
-    if (count > PARTS_MAX || !get(t, address, parts, count * sizeof *parts)) {
-        return count > PARTS_MAX ? -EINVAL : -EFAULT;
-    }
-    transfer->parts = parts;
-    transfer->part_count = count;
-    const long result = carry_out(t, writes, transfer);
-    transfer->parts = NULL;
-    return result;
-}
-
 static long on_plain(struct thread *t)
 {
-    const struct iovec part = {(void *)t->arguments[1], t->arguments[2]};
-    const bool placed = t->call == SYS_pread64 || t->call == SYS_pwrite64;
-    struct transfer transfer = {
-        .parts = &part, .part_count = 1, .offset = placed ? (int64_t)t->arguments[3] : -1};
-    return carry_out(t, t->call == SYS_write || t->call == SYS_pwrite64, &transfer);
+    const struct iovec part = {(void *)t->arguments[1],
+                               sim_min(t->arguments[2], TRANSFER_BYTES_MAX)};
+    struct transfer transfer = {.parts = &part, .part_count = 1, .size_bytes = part.iov_len};
+    return carry_out(t, t->call == SYS_write || t->call == SYS_pwrite64,
+                     t->call == SYS_pread64 || t->call == SYS_pwrite64, &transfer);
 }
 
 static long on_vector(struct thread *t)
 {
-    const bool placed = t->call != SYS_readv && t->call != SYS_writev;
+    const bool has_flags = t->call == SYS_preadv2 || t->call == SYS_pwritev2;
+    const bool placed =
+        has_flags ? t->arguments[3] != UINT64_MAX : t->call == SYS_preadv || t->call == SYS_pwritev;
     const bool writes = t->call == SYS_writev || t->call == SYS_pwritev || t->call == SYS_pwritev2;
-    if ((t->call == SYS_preadv2 || t->call == SYS_pwritev2) && int_argument(t, 5) != 0) {
+    const int flags = has_flags ? int_argument(t, 5) : 0;
+    if (flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_APPEND)) {
+        call_uses(t, "RWF flags 0x%x", (unsigned)flags);
         return -EOPNOTSUPP;
     }
-    struct transfer transfer = {.offset = placed ? (int64_t)t->arguments[3] : -1};
-    return carry_out_parts(t, writes, t->arguments[1], t->arguments[2], &transfer);
-}
-
-static bool is_no_socket(const struct thread *t)
-{
-    return first_file(t) && !S_ISSOCK(first_file(t)->type->mode);
-}
-
-static long on_addressed(struct thread *t)
-{
-    const bool writes = t->call == SYS_sendto;
-    const struct iovec part = {(void *)t->arguments[1], t->arguments[2]};
-    struct transfer transfer = {.parts = &part,
-                                .part_count = 1,
-                                .offset = -1,
-                                .flags = int_argument(t, 3),
-                                .address = t->arguments[4],
-                                .address_bytes = (uint32_t)t->arguments[5]};
-    if (is_no_socket(t)) {
-        return -ENOTSOCK;
-    }
-    if (!writes && transfer.address && !get(t, t->arguments[5], &transfer.address_bytes, 4)) {
-        return -EFAULT;
-    }
-    const long result = carry_out(t, writes, &transfer);
-    if (!writes && transfer.address && result >= 0) {
-        (void)put(t, t->arguments[5], &transfer.address_bytes, 4);
-    }
-    return result;
-}
-
-static long carry_out_message(struct thread *t, bool writes, uint64_t address, int flags)
-{
-    struct msghdr header;
-    if (is_no_socket(t) || !get(t, address, &header, sizeof header)) {
-        return is_no_socket(t) ? -ENOTSOCK : -EFAULT;
-    }
-    if (writes && header.msg_controllen > 0) {
-        return CALL_UNKNOWN; /* Descriptors cannot be passed. */
-    }
-    struct transfer transfer = {.offset = -1,
-                                .flags = flags,
-                                .address = (uint64_t)header.msg_name,
-                                .address_bytes = header.msg_namelen};
-    const long result =
-        carry_out_parts(t, writes, (uint64_t)header.msg_iov, header.msg_iovlen, &transfer);
-    if (!writes && result >= 0) {
-        header.msg_namelen = transfer.address_bytes;
-        header.msg_controllen = 0;
-        header.msg_flags = transfer.result_flags;
-        (void)put(t, address, &header, sizeof header);
-    }
-    return result;
-}
-
-static long on_message(struct thread *t)
-{
-    return carry_out_message(t, t->call == SYS_sendmsg, t->arguments[1], int_argument(t, 2));
-}
-
-/* Handles the first message only, as the call may. */
-static long on_messages(struct thread *t)
-{
-    const long result =
-        carry_out_message(t, t->call == SYS_sendmmsg, t->arguments[1], int_argument(t, 3));
-    if (result < 0) {
-        return result;
-    }
-    (void)put(t, t->arguments[1] + offsetof(struct mmsghdr, msg_len), &(uint32_t){(uint32_t)result},
-              4);
-    return 1;
-}
-
-/* The bytes pass through the shared page, from where they are written like any others. */
-static long on_sendfile(struct thread *t)
-{
-    struct machine *m = t->machine;
-    struct file *from = descriptor_file(t->process, int_argument(t, 1));
-    struct file *to = first_file(t);
-    if (!from || !to || !from->inode || !S_ISREG(from->inode->mode)) {
-        return from && to ? -EINVAL : -EBADF;
-    }
-    uint64_t offset = from->offset;
-    if (t->arguments[2] && !get(t, t->arguments[2], &offset, sizeof offset)) {
-        return -EFAULT;
-    }
-    const struct iovec here = {m->shared.page->scratch,
-                               sim_min(t->arguments[3], sizeof m->shared.page->scratch)};
-    const ssize_t count = preadv(disk_file(m->disk, from->inode, false), &here, 1, (off_t)offset);
-    if (count <= 0) {
-        return count < 0 ? -EINVAL : 0;
-    }
-    const struct iovec part = {(void *)(GUEST_PAGE_AT + offsetof(struct guest_page, scratch)),
-                               (size_t)count};
-    struct transfer transfer = {.parts = &part, .part_count = 1, .offset = -1};
-    const long result = carry_out(t, true, &transfer);
-    offset += result > 0 ? (uint64_t)result : 0;
-    from->offset = t->arguments[2] ? from->offset : offset;
-    (void)put(t, t->arguments[2], &offset, sizeof offset);
-    return result;
+    struct iovec parts[IOV_MAX];
+    struct transfer transfer = {.flags = flags & RWF_NOWAIT ? MSG_DONTWAIT : 0,
+                                .file_flags = (flags & RWF_DSYNC ? O_DSYNC : 0) |
+                                              (flags & RWF_SYNC ? O_SYNC : 0) |
+                                              (flags & RWF_APPEND ? O_APPEND : 0)};
+    const long error = transfer_get_parts(t, &transfer, parts, t->arguments[1], t->arguments[2]);
+    return error ? error : carry_out(t, writes, placed, &transfer);
 }
 
 const struct call io_calls[] = {
     {on_plain, CALLS(SYS_read, SYS_write, SYS_pread64, SYS_pwrite64)},
     {on_vector, CALLS(SYS_readv, SYS_writev, SYS_preadv, SYS_pwritev, SYS_preadv2, SYS_pwritev2)},
-    {on_addressed, CALLS(SYS_recvfrom, SYS_sendto)},
-    {on_message, CALLS(SYS_recvmsg, SYS_sendmsg)},
-    {on_messages, CALLS(SYS_recvmmsg, SYS_sendmmsg)},
-    {on_sendfile, CALLS(SYS_sendfile)},
     {0},
 };

@@ -5,19 +5,19 @@
 #include "nodes/supervisor/base.h"
 
 extern const struct call descriptor_calls[], epoll_calls[], io_calls[], pipe_calls[], poll_calls[],
-    control_calls[];
-#define IO_FAMILIES descriptor_calls, epoll_calls, io_calls, pipe_calls, poll_calls, control_calls
+    control_calls[], splice_calls[];
+#define IO_FAMILIES                                                                                \
+    descriptor_calls, epoll_calls, io_calls, pipe_calls, poll_calls, control_calls, splice_calls
+
+#define TRANSFER_BYTES_MAX 0x7ffff000 /* By one call: read(2). */
 
 /* The guest's side of a read or a write. */
 struct transfer {
     const struct iovec *parts;
     size_t part_count;
     size_t size_bytes;
-    int64_t offset;         /* -1: the file's own. */
-    int flags;              /* MSG_* */
-    uint64_t address;       /* Of a struct sockaddr in the guest; 0: none. */
-    uint32_t address_bytes; /* A read replaces it by the size of the sender's address. */
-    int result_flags;
+    int64_t offset; /* -1: the file's own. */
+    int flags;      /* MSG_* */
     int file_flags; /* O_DSYNC and O_APPEND for this transfer alone, beside the file's own. */
     bool is_own;    /* Its one part is in the supervisor's memory, outside the machine's buffer. */
 };
@@ -77,6 +77,11 @@ void descriptor_set(struct machine *m, struct process *process, int descriptor, 
 
 /* ---- io.c ---------------------------------------------------------------------------------- */
 
+bool file_permits(const struct file *file, bool writes); /* Accepts NULL. */
+bool file_has_offset(const struct file *file);
+/* Read the guest's list of parts into `parts`, which has room for IOV_MAX. */
+long transfer_get_parts(const struct thread *t, struct transfer *transfer, struct iovec *parts,
+                        uint64_t address, uint64_t count);
 /* Copy at most `size_bytes` from or to the guest, after `done_bytes`. Return the count, or -EFAULT.
  * What is taken is in the machine's buffer. */
 long transfer_take(struct thread *t, const struct transfer *transfer, size_t size_bytes);
@@ -91,7 +96,7 @@ void pipe_append(struct machine *m, struct file *writer, const void *data, size_
  * finds `t->file` set, and must call this again; the inode may then be NULL. */
 long pipe_open(struct thread *t, struct inode *inode, int flags);
 bool file_is_pipe(const struct file *file);
-long pipe_room(const struct file *writer); /* -EPIPE without a reader. */
+bool pipe_is_same(const struct file *a, const struct file *b);
 
 /* control.c. A signal can end a process and close its files, so it is first queued. */
 void owner_queue_signal(struct machine *m, const struct file *file, int number, int code);

@@ -5,4 +5,5 @@ supervisor_sources += files(
   'io.c',
   'pipes.c',
   'poll.c',
+  'splice.c',
 )

@@ -54,11 +54,6 @@ static size_t room(const struct pipe *pipe)
     return pipe->capacity_bytes - sim_min(bytes_size(&pipe->unread), pipe->capacity_bytes);
 }
 
-long pipe_room(const struct file *writer)
-{
-    return pipe_of(writer)->open[READERS] ? (long)room(pipe_of(writer)) : -EPIPE;
-}
-
 static long read_pipe(struct thread *t, struct file *file, struct transfer *transfer)
 {
     struct pipe *pipe = pipe_of(file);
@@ -187,6 +182,11 @@ static const struct file_type pipe_type = {.mode = S_IFIFO,
 bool file_is_pipe(const struct file *file)
 {
     return file->type == &pipe_type;
+}
+
+bool pipe_is_same(const struct file *a, const struct file *b)
+{
+    return file_is_pipe(a) && file_is_pipe(b) && pipe_of(a) == pipe_of(b);
 }
 
 /* Creates the pipe if `*link` is NULL. */

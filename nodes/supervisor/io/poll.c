@@ -9,8 +9,9 @@ static long look(struct thread *t, bool selects)
     long ready = 0;
     for (struct pollfd *p = t->polled; p < t->polled + t->polled_count; p++) {
         const struct file *file = descriptor_file(t->process, p->fd);
-        uint32_t events = p->fd < 0 ? 0 : file ? file_events(file) : POLLNVAL;
-        events |= (events & POLLIN ? POLLRDNORM : 0) | (events & POLLOUT ? POLLWRNORM : 0);
+        const uint32_t events = p->fd < 0                         ? 0
+                                : file && !(file->flags & O_PATH) ? file_events(file)
+                                                                  : POLLNVAL;
         p->revents =
             (short)(events & (uint16_t)(p->events | POLLNVAL | (selects ? 0 : POLLERR | POLLHUP)));
         ready += p->revents != 0;
@@ -34,10 +35,10 @@ static long set_timeout(struct thread *t, uint64_t address, bool micro)
 
 static long begin_poll(struct thread *t)
 {
-    if (t->arguments[1] > DESCRIPTORS_MAX) {
+    if ((uint32_t)t->arguments[1] > (uint32_t)descriptor_limit(t->process)) {
         return -EINVAL;
     }
-    t->polled_count = t->arguments[1];
+    t->polled_count = (uint32_t)t->arguments[1];
     t->polled = disk_resize(t->polled, t->polled_count * sizeof *t->polled);
     if (!get(t, t->arguments[0], t->polled, t->polled_count * sizeof *t->polled)) {
         return -EFAULT;
@@ -92,8 +93,11 @@ static long begin_select(struct thread *t, size_t count)
 
 static long on_select(struct thread *t)
 {
-    const size_t count = sim_min((uint32_t)t->arguments[0], DESCRIPTORS_MAX);
-    const long error = t->again ? 0 : begin_select(t, count);
+    /* Linux ignores what lies beyond its table, and some programs pass their limit. */
+    const size_t count =
+        sim_min((uint32_t)t->arguments[0],
+                sim_min(sim_max(t->process->descriptor_count, FD_SETSIZE), DESCRIPTORS_MAX));
+    const long error = int_argument(t, 0) < 0 ? -EINVAL : t->again ? 0 : begin_select(t, count);
     if (error) {
         return error;
     }

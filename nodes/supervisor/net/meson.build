@@ -1,5 +1,17 @@
 supervisor_sources += files(
+  'address.c',
+  'envelope.c',
+  'inet.c',
+  'messages.c',
+  'netlink.c',
   'network.c',
-  'socket_options.c',
+  'options.c',
   'sockets.c',
+  'tables.c',
+  'tcp.c',
+  'tcp_input.c',
+  'tcp_output.c',
+  'tcp_timer.c',
+  'udp.c',
+  'unix.c',
 )

@@ -4,14 +4,18 @@
 
 #include "nodes/supervisor/io/io.h"
 
-extern const struct call socket_calls[];
-#define NET_FAMILIES socket_calls
+extern const struct call socket_calls[], message_calls[], socket_option_calls[];
+#define NET_FAMILIES socket_calls, message_calls, socket_option_calls
 
-/* network.c */
-uint32_t network_address(uint32_t node); /* In the host's byte order. */
+/* Connect the machine to the node's network stack, which outlives a kill. */
+void network_attach(struct machine *m);
+void network_detach(struct machine *m); /* After its processes have ended. */
+
 void network_address_text(uint32_t node, char text[16]);
-void network_receive(struct machine *m, uint32_t from, uint32_t message, const uint8_t *data,
-                     size_t size_bytes);
-void network_closed(struct machine *m, uint32_t node);
+/* Append the text of /proc/net/NAME: tcp, tcp6, udp, udp6, unix, if_inet6 or route. */
+void network_table(const struct machine *m, const char *name, struct bytes *text);
+
+/* For close(): CALL_WAITS while the file is a socket that SO_LINGER holds open, or else 0. */
+long socket_linger(struct thread *t, struct file *file);
 
 #endif

@@ -1,234 +1,350 @@
-/* The messages between sockets. All connections between two nodes share one simulated stream, which
- * delivers in order until it breaks. A break or a gap resets the connections. */
-#include "nodes/supervisor/net/socket.h"
+/* A node's network stack: its sockets, and the packets between them.
+ *
+ * A recorded message has this header, in little-endian order, and then the payload:
+ *
+ *     0  checksum of the header    8  is IPv4     10  hops
+ *     4  source port               9  is a probe  11  traffic class
+ *     6  destination port
+ *     TCP: 12 window, 16 sequence, 24 acknowledged, 32 stamp, 40 echoed, 48 its size
+ *     UDP: 12 destination address */
+#include "nodes/supervisor/net/tcp.h"
 
-#define FIRST_ADDRESS UINT32_C(0x0a000001) /* 10.0.0.1 */
-#define HEADER_BYTES 24
-#define REPORT_BYTES (SOCKET_WINDOW_BYTES / 8)
-#define DATAGRAMS_BYTES_MAX 212992 /* Linux's net.core.rmem_default. */
+#define TCP_HEADER_BYTES 52 /* Both are as long as the real ones over IPv4. */
+#define UDP_HEADER_BYTES 28
 
 const struct sim_protocol machine_protocol = {
     .name = "sockets",
     .messages = (const char *const[]){"tcp_connect", "tcp_accept", "tcp_data", "tcp_window",
                                       "tcp_close", "tcp_reset", "udp", "udp_unreachable", NULL}};
 
-struct packet {
-    enum network_message message;
-    struct endpoint from;
-    struct endpoint to;
-    uint64_t offset; /* Of its data; of a window, what was read. */
-    const uint8_t *data;
-    size_t size_bytes;
+struct looped {
+    struct looped *next;
+    struct packet packet;
+    uint8_t data[];
 };
 
-uint32_t network_address(uint32_t node)
+/* ---- Sockets ------------------------------------------------------------------------------- */
+
+static uint32_t list_of(uint16_t port)
 {
-    return FIRST_ADDRESS + node;
+    return port ? 1U + port % (NETWORK_LISTS - 1U) : 0;
 }
 
-void network_address_text(uint32_t node, char text[16])
+struct socket *network_list(const struct network *n, uint16_t port)
 {
-    const uint32_t number = network_address(node);
-    (void)snprintf(text, 16, "10.0.%u.%u", number >> 8 & 0xff, number & 0xff);
+    return n->lists[list_of(port)];
 }
 
-uint32_t network_node(const struct machine *m, uint32_t address)
+struct socket *network_next(const struct network *n, const struct socket *s)
 {
-    if (address == INADDR_ANY || address >> 24 == 127) {
-        return sim_self(m->env);
+    struct socket *next = s ? s->next : NULL;
+    for (uint32_t i = s ? list_of(s->local.port) + 1 : 0; !next && i < NETWORK_LISTS; i++) {
+        next = n->lists[i];
     }
-    return address - FIRST_ADDRESS < sim_server_count(m->env) ? address - FIRST_ADDRESS
-                                                              : SIM_NOBODY;
+    return next;
 }
 
-/* ---- Sending ------------------------------------------------------------------------------- */
-
-static void receive(struct machine *m, const struct packet *packet);
-
-static void send_packet(struct machine *m, const struct packet *packet)
+static void leave_list(struct socket *s)
 {
-    if (packet->to.node == sim_self(m->env)) {
-        receive(m, packet);
-        return;
+    if (s->link) {
+        *s->link = s->next;
     }
-    if (m->halted) {
-        return;
-    }
-    static uint8_t bytes[HEADER_BYTES + SOCKET_DATAGRAM_BYTES_MAX];
-    sim_put32(bytes, packet->from.port);
-    sim_put32(bytes + 4, packet->from.address);
-    sim_put32(bytes + 8, packet->to.port);
-    sim_put32(bytes + 12, packet->to.address);
-    sim_put64(bytes + 16, packet->offset);
-    memcpy(bytes + HEADER_BYTES, packet->data, packet->size_bytes);
-    sim_send_on(m->env, packet->message < NETWORK_DATAGRAM, packet->to.node, &machine_protocol,
-                packet->message, bytes, (uint32_t)(HEADER_BYTES + packet->size_bytes));
-}
-
-static void answer(struct machine *m, const struct packet *packet, enum network_message message)
-{
-    send_packet(m, &(struct packet){message, packet->to, packet->from, 0, (const uint8_t *)"", 0});
-}
-
-void network_send(struct machine *m, struct socket *socket, enum network_message message,
-                  const void *data, size_t size_bytes)
-{
-    const uint64_t offset = message == NETWORK_WINDOW ? socket->reported : socket->sent;
-    socket->sent += size_bytes;
-    send_packet(m,
-                &(struct packet){message, socket->local, socket->remote, offset, data, size_bytes});
-}
-
-void network_send_datagram(struct machine *m, const struct socket *socket, struct endpoint to,
-                           const void *data, size_t size_bytes)
-{
-    struct endpoint from = socket->local;
-    if (from.address == INADDR_ANY) {
-        from.address = to.address >> 24 == 127 ? INADDR_LOOPBACK : network_address(from.node);
-    }
-    send_packet(m, &(struct packet){NETWORK_DATAGRAM, from, to, 0, data, size_bytes});
-}
-
-void network_consumed(struct machine *m, struct socket *socket)
-{
-    const uint64_t read = socket->received - bytes_size(&socket->unread);
-    if (socket->state == SOCKET_CONNECTED && read - socket->reported >= REPORT_BYTES) {
-        socket->reported = read;
-        network_send(m, socket, NETWORK_WINDOW, "", 0);
+    if (s->next) {
+        s->next->link = s->link;
     }
 }
 
-/* ---- Receiving ----------------------------------------------------------------------------- */
-
-static void reset(struct machine *m, struct socket *socket)
+void socket_set_port(struct socket *s, uint16_t port)
 {
-    socket->error = socket->state == SOCKET_CONNECTING       ? ECONNREFUSED
-                    : !socket->read_ended                    ? ECONNRESET
-                    : socket->write_ended || socket->is_unix ? 0
-                                                             : EPIPE;
-    socket->state = SOCKET_RESET;
-    socket->read_ended = true;
-    socket->write_ended = true;
-    file_announce(m, &socket->file, true, true);
-}
-
-static bool is_linked(const struct socket *socket)
-{
-    return socket->state == SOCKET_CONNECTING || socket->state == SOCKET_CONNECTED;
-}
-
-void network_closed(struct machine *m, uint32_t node)
-{
-    for (struct socket *socket = m->sockets; socket; socket = socket->next) {
-        if (socket->is_stream && is_linked(socket) && socket->remote.node == node) {
-            /* The peer may have opened this connection after the break, and must learn its end. */
-            if (socket->state == SOCKET_CONNECTED) {
-                network_send(m, socket, NETWORK_RESET, "", 0);
-            }
-            reset(m, socket);
-        }
+    leave_list(s);
+    s->local.port = port;
+    s->link = &s->network->lists[list_of(port)];
+    s->next = *s->link;
+    *s->link = s;
+    if (s->next) {
+        s->next->link = &s->next;
     }
 }
 
-/* The socket for a packet: the one connected to its sender, else one that takes any sender. */
-static struct socket *addressee(const struct machine *m, const struct packet *packet)
+struct socket *socket_new(struct network *n, const struct protocol *protocol, int family, int type)
 {
-    const bool stream = packet->message < NETWORK_DATAGRAM;
-    struct socket *open = NULL;
-    for (struct socket *socket = m->sockets; socket; socket = socket->next) {
-        if (socket->is_stream != stream || socket->local.port != packet->to.port ||
-            (socket->local.address && socket->local.address != packet->to.address)) {
-            continue;
-        }
-        if (is_linked(socket) && socket->remote.node == packet->from.node &&
-            socket->remote.port == packet->from.port) {
-            return socket;
-        }
-        open = socket->state == (stream ? SOCKET_LISTENING : SOCKET_NEW) ? socket : open;
+    struct socket *s = disk_alloc(sizeof *s);
+    s->network = n;
+    s->protocol = protocol;
+    s->family = family;
+    s->type = type;
+    s->state = TCP_CLOSE;
+    s->local.address = s->bound_address = family == AF_INET ? address_v4(INADDR_ANY) : in6addr_any;
+    s->name.family = (sa_family_t)family;
+    s->name.size_bytes = family == AF_NETLINK ? sizeof s->name.nl : sizeof s->name.family;
+    s->peer_name = s->name;
+    s->peer_owner = (struct ucred){0, (uid_t)-1, (gid_t)-1};
+    options_init(&s->options);
+    socket_set_port(s, 0);
+    if (protocol == &tcp_protocol) {
+        tcp_init(s);
     }
-    return open;
+    return s;
 }
 
-static void receive_connect(struct machine *m, struct socket *listener, const struct packet *packet)
+void socket_announce(const struct socket *s, bool input, bool output)
 {
-    struct socket *socket = socket_new(m, listener->is_unix, true);
-    socket->file.references = 1;
-    socket->state = SOCKET_CONNECTED;
-    socket->connect_returned = true;
-    socket->local = packet->to;
-    socket->remote = packet->from;
-    socket->listener = listener;
-    socket->name = listener->name;
-    socket->name_bytes = listener->name_bytes;
-    memcpy(socket->options, listener->options, sizeof socket->options);
-    listener->waiting++;
-    file_announce(m, &listener->file, true, false);
-    answer(m, packet, NETWORK_ACCEPT);
-}
-
-static void receive_in_order(struct machine *m, struct socket *socket, const struct packet *packet)
-{
-    if (packet->offset > socket->received || socket->state == SOCKET_CONNECTING) {
-        answer(m, packet, NETWORK_RESET);
-        reset(m, socket);
-    } else if (packet->offset == socket->received) {
-        bytes_append(&socket->unread, packet->data, packet->size_bytes);
-        socket->received += packet->size_bytes;
-        socket->read_ended |= packet->message == NETWORK_CLOSE;
-        file_announce(m, &socket->file, true, packet->message == NETWORK_CLOSE);
+    if (s->file) {
+        file_announce(s->network->machine, s->file, input, output);
+        s->network->has_news = true;
     }
 }
 
-static void receive_datagram(struct machine *m, struct socket *socket, const struct packet *packet)
+void socket_offer_room(struct socket *s)
 {
-    if (!socket) {
-        answer(m, packet, NETWORK_UNREACHABLE);
-    } else if (socket->is_unix || bytes_size(&socket->unread) < DATAGRAMS_BYTES_MAX) {
-        const struct datagram header = {packet->from, (uint32_t)packet->size_bytes};
-        bytes_append(&socket->unread, &header, sizeof header);
-        bytes_append(&socket->unread, packet->data, packet->size_bytes);
-        file_announce(m, &socket->file, true, false);
+    if (s->lacks_room) {
+        s->lacks_room = false;
+        socket_announce(s, false, true);
     }
 }
 
-static void receive(struct machine *m, const struct packet *packet)
+void socket_close(struct socket *s)
 {
-    struct socket *socket = addressee(m, packet);
-    const enum network_message message = packet->message;
-    if (message == NETWORK_DATAGRAM) {
-        receive_datagram(m, socket, packet);
-    } else if (message == NETWORK_CONNECT && socket && socket->state == SOCKET_LISTENING) {
-        receive_connect(m, socket, packet);
-    } else if (!socket || !is_linked(socket)) {
-        if (message <= NETWORK_DATA) {
-            answer(m, packet, NETWORK_RESET);
-        }
-    } else if (message == NETWORK_ACCEPT) {
-        socket->state = SOCKET_CONNECTED;
-        file_announce(m, &socket->file, false, true);
-    } else if (message == NETWORK_WINDOW) {
-        socket->read_by_peer = sim_min(packet->offset, socket->sent);
-        file_announce(m, &socket->file, false, true);
-    } else if (message == NETWORK_UNREACHABLE) {
-        socket->error = ECONNREFUSED;
-        file_announce(m, &socket->file, true, true);
-    } else if (message == NETWORK_RESET || message == NETWORK_CONNECT) {
-        reset(m, socket);
+    s->file = NULL;
+    s->is_abandoned = false;
+    (s->protocol->close ? s->protocol->close : socket_discard)(s);
+}
+
+void socket_discard(struct socket *s)
+{
+    if (!s->is_discarded) {
+        s->is_discarded = true;
+        s->next_discarded = s->network->discarded;
+        s->network->discarded = s;
+    }
+}
+
+static void socket_free(struct socket *s)
+{
+    leave_list(s);
+    queue_clear(s->network, &s->unread);
+    queue_clear(s->network, &s->errors);
+    if (s->tcp) {
+        tcp_clear(s->tcp);
+    }
+    free(s->tcp);
+    free(s->groups);
+    free(s);
+}
+
+/* ---- Packets ------------------------------------------------------------------------------- */
+
+static uint32_t header_bytes(enum packet_kind kind)
+{
+    return kind < PACKET_DATAGRAM ? TCP_HEADER_BYTES : UDP_HEADER_BYTES;
+}
+
+static uint32_t checksum(enum packet_kind kind, const uint8_t *bytes)
+{
+    return (uint32_t)sim_hash_bytes(bytes + 4, header_bytes(kind) - 4);
+}
+
+static void encode(const struct packet *p, uint8_t *bytes)
+{
+    sim_put32(bytes + 4, p->from.port | (uint32_t)p->to.port << 16);
+    bytes[8] = address_is_v4(p->to.address);
+    bytes[9] = p->is_probe;
+    bytes[10] = p->hops;
+    bytes[11] = p->traffic_class;
+    if (p->kind < PACKET_DATAGRAM) {
+        sim_put32(bytes + 12, p->window_bytes);
+        sim_put64(bytes + 16, p->sequence);
+        sim_put64(bytes + 24, p->acknowledged);
+        sim_put64(bytes + 32, p->stamp_ns);
+        sim_put64(bytes + 40, p->echoed);
+        sim_put32(bytes + 48, p->echoed_bytes);
     } else {
-        receive_in_order(m, socket, packet);
+        memcpy(bytes + 12, &p->to.address, sizeof p->to.address);
+    }
+    sim_put32(bytes, checksum(p->kind, bytes));
+}
+
+/* False if a fault has damaged the header. */
+static bool decode(const struct network *n, const struct sim_event *event, struct packet *p)
+{
+    const uint8_t *bytes = event->data;
+    const enum packet_kind kind = (enum packet_kind)event->message_kind;
+    if (event->size_bytes < header_bytes(kind) || sim_get32(bytes) != checksum(kind, bytes)) {
+        return false;
+    }
+    const uint32_t ports = sim_get32(bytes + 4);
+    *p = (struct packet){.kind = kind,
+                         .from = {address_of(event->from, bytes[8]), (uint16_t)ports},
+                         .to = {address_of(sim_self(n->env), bytes[8]), (uint16_t)(ports >> 16)},
+                         .data = bytes + header_bytes(kind),
+                         .size_bytes = event->size_bytes - header_bytes(kind),
+                         .is_probe = bytes[9],
+                         .hops = bytes[10],
+                         .traffic_class = bytes[11]};
+    if (kind < PACKET_DATAGRAM) {
+        p->window_bytes = sim_get32(bytes + 12);
+        p->sequence = sim_get64(bytes + 16);
+        p->acknowledged = sim_get64(bytes + 24);
+        p->stamp_ns = sim_get64(bytes + 32);
+        p->echoed = sim_get64(bytes + 40);
+        p->echoed_bytes = sim_get32(bytes + 48);
+    } else {
+        memcpy(&p->to.address, bytes + 12, sizeof p->to.address);
+    }
+    return true;
+}
+
+void network_send(struct network *n, uint32_t node, enum sim_packet_class class,
+                  const struct packet *packet)
+{
+    const void *data = packet->size_bytes ? (const void *)packet->data : "";
+    if (node == sim_self(n->env)) {
+        struct looped *looped = disk_resize(NULL, sizeof *looped + packet->size_bytes);
+        *looped = (struct looped){.packet = *packet};
+        looped->packet.data = memcpy(looped->data, data, packet->size_bytes);
+        *(n->looped ? &n->last_looped->next : &n->looped) = looped;
+        n->last_looped = looped;
+    } else if (node != SIM_NOBODY) {
+        static uint8_t bytes[TCP_HEADER_BYTES + PACKET_BYTES_MAX];
+        encode(packet, bytes);
+        memcpy(bytes + header_bytes(packet->kind), data, packet->size_bytes);
+        sim_stack_send(n->env, class, node, packet->kind, bytes,
+                       header_bytes(packet->kind) + (uint32_t)packet->size_bytes);
     }
 }
 
-void network_receive(struct machine *m, uint32_t from, uint32_t message, const uint8_t *data,
-                     size_t size_bytes)
+static void input(struct network *n, const struct packet *packet)
 {
-    if (size_bytes >= HEADER_BYTES && sim_get32(data + 8) <= UINT16_MAX) {
-        receive(
-            m, &(struct packet){.message = (enum network_message)message,
-                                .from = {from, sim_get32(data), sim_get32(data + 4)},
-                                .to = {sim_self(m->env), sim_get32(data + 8), sim_get32(data + 12)},
-                                .offset = sim_get64(data + 16),
-                                .data = data + HEADER_BYTES,
-                                .size_bytes = size_bytes - HEADER_BYTES});
+    (packet->kind < PACKET_DATAGRAM ? tcp_input : udp_input)(n, packet);
+}
+
+void network_flush(struct network *n)
+{
+    while (n->looped) {
+        struct looped *looped = n->looped;
+        n->looped = looped->next;
+        input(n, &looped->packet);
+        free(looped);
     }
+    while (n->discarded) {
+        struct socket *s = n->discarded;
+        n->discarded = s->next_discarded;
+        socket_free(s);
+    }
+}
+
+/* ---- Events of the world ------------------------------------------------------------------- */
+
+static struct network *begin_event(struct sim_stack *stack)
+{
+    struct network *n = (struct network *)stack;
+    n->has_news = false;
+    return n;
+}
+
+static void end_event(struct network *n)
+{
+    network_flush(n);
+    if (n->has_news) {
+        sim_timer_set(n->env, n->machine->timer, 1);
+    }
+}
+
+static void on_packet(struct sim_stack *stack, const struct sim_event *event, bool is_held)
+{
+    struct network *n = begin_event(stack);
+    struct packet packet;
+    if (decode(n, event, &packet)) {
+        (is_held ? tcp_input_held : input)(n, &packet);
+        n->has_news &= packet.kind == PACKET_WINDOW; /* Any other packet wakes the node itself. */
+        end_event(n);
+    }
+}
+
+static void on_alarm(struct sim_stack *stack)
+{
+    struct network *n = begin_event(stack);
+    uint64_t next_ns = SIM_NEVER;
+    for (struct socket *s = NULL; (s = network_next(n, s));) {
+        next_ns = sim_min(next_ns, s->tcp ? tcp_ring(s) : SIM_NEVER);
+    }
+    if (next_ns != SIM_NEVER) {
+        sim_stack_set_alarm(n->env, next_ns);
+    }
+    end_event(n);
+}
+
+static void close_abandoned(struct sim_stack *stack)
+{
+    struct network *n = begin_event(stack);
+    for (struct socket *s = NULL; (s = network_next(n, s));) {
+        if (s->is_abandoned) {
+            socket_close(s);
+        }
+    }
+    end_event(n);
+}
+
+static bool disconnect(struct sim_stack *stack, uint32_t peer)
+{
+    struct network *n = begin_event(stack);
+    bool found = false;
+    for (struct socket *s = NULL; (s = network_next(n, s));) {
+        if (s->tcp && tcp_is_open(s) && s->tcp->node == peer) {
+            tcp_was_reset(s);
+            found = true;
+        }
+    }
+    end_event(n);
+    return found;
+}
+
+static void release(struct sim_stack *stack)
+{
+    struct network *n = (struct network *)stack;
+    for (struct socket *s = NULL; (s = network_next(n, s));) {
+        socket_discard(s);
+    }
+    network_flush(n);
+    free(n);
+}
+
+/* ---- The machine --------------------------------------------------------------------------- */
+
+struct network *network_of(const struct machine *m)
+{
+    return (struct network *)*sim_stack_of(m->env);
+}
+
+void network_attach(struct machine *m)
+{
+    struct network *n = network_of(m);
+    if (!n) {
+        n = disk_alloc(sizeof *n);
+        n->stack = (struct sim_stack){.protocol = &machine_protocol,
+                                      .receive = on_packet,
+                                      .ring = on_alarm,
+                                      .close_files = close_abandoned,
+                                      .disconnect = disconnect,
+                                      .release = release};
+        n->env = m->env;
+        n->next_port = sim_random_u32(m->env) >> 16;
+        *sim_stack_of(m->env) = &n->stack;
+    }
+    close_abandoned(&n->stack);
+    n->machine = m;
+}
+
+void network_detach(struct machine *m)
+{
+    struct network *n = network_of(m);
+    /* Unix sockets that were sent to each other still hold each other open. */
+    for (struct socket *s = n->lists[0]; s;) {
+        struct queue unread = s->unread;
+        const bool may_close_others = unread.first;
+        s->unread = (struct queue){0};
+        queue_clear(n, &unread);
+        s = may_close_others ? n->lists[0] : s->next;
+    }
+    n->machine = NULL;
 }

@@ -261,7 +261,7 @@ static void read_root(struct reader *r, struct server_description *d)
     d->summary = string_at(r, &root, "summary");
     d->extension = string_at(r, &root, "extension");
     d->log_prefix = string_at(r, &root, "log_prefix");
-    d->linux_timers = flag_at(r, &root, "linux_timers") > 0;
+    (void)flag_at(r, &root, "linux_timers"); /* It has no effect. */
     d->binary = template_at(r, &root, "binary", "");
     d->command = template_at(r, &root, "command", "");
     d->adapter = template_at(r, &root, "adapter", "");

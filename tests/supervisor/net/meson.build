@@ -1,2 +1,2 @@
-probe_sources += files('probe_sockets.c')
+probe_sources += files('probe_messages.c', 'probe_peers.c', 'probe_sockets.c')
 supervisor_tests += files('test_net.c')
