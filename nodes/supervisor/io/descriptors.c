@@ -54,7 +54,7 @@ struct file *first_file(const struct thread *t)
     return t->file ? t->file : descriptor_file(t->process, int_argument(t, 0));
 }
 
-void descriptor_set(struct machine *m, struct process *process, int descriptor, struct file *file,
+static void set_own(struct machine *m, struct process *process, int descriptor, struct file *file,
                     bool closes_on_exec)
 {
     if ((uint32_t)descriptor >= process->descriptor_count) {
@@ -73,6 +73,18 @@ void descriptor_set(struct machine *m, struct process *process, int descriptor, 
     if (old) {
         locks_release(m, old->inode, process);
         file_release(m, old);
+    }
+}
+
+void descriptor_set(struct machine *m, struct process *process, int descriptor, struct file *file,
+                    bool closes_on_exec)
+{
+    const uint32_t table = process->descriptor_table;
+    set_own(m, process, descriptor, file, closes_on_exec);
+    for (struct process *other = table ? m->processes : NULL; other; other = other->next) {
+        if (other != process && other->descriptor_table == table) {
+            set_own(m, other, descriptor, file, closes_on_exec);
+        }
     }
 }
 

@@ -42,6 +42,9 @@ static long set_limit(const struct thread *t, struct process *process, uint32_t 
     if (unenforced[resource] && new.rlim_cur != RLIM_INFINITY) {
         call_uses(t, "RLIMIT_%s", unenforced[resource]);
     }
+    if (resource == RLIMIT_NOFILE && new.rlim_cur > DESCRIPTORS_MAX) {
+        call_uses(t, "RLIMIT_NOFILE above %d", DESCRIPTORS_MAX);
+    }
     process->limits[resource] = new;
     return 0;
 }

@@ -1,4 +1,4 @@
-/* The files of /proc and /sys about the whole machine. They are the same on every host. */
+/* The files of /proc and /sys about the whole machine. Only the cpu's flags depend on the host. */
 #include "nodes/supervisor/tasks/proc.h"
 
 #define MASK_WORD_BITS 32
@@ -131,6 +131,14 @@ static void print_hostname(FILE *out, const struct subject *s)
     say(out, "%s\n", sim_node_name(s->machine->env, sim_self(s->machine->env)));
 }
 
+static void print_network(FILE *out, const struct subject *s)
+{
+    struct bytes text = {0};
+    network_table(s->machine, basename(s->pattern), &text);
+    say(out, "%s", text.data ? (char *)text.data : "");
+    free(text.data);
+}
+
 static void print_as_uuid(FILE *out, const uint16_t parts[8])
 {
     say(out, "%04x%04x-%04x-4%03x-8%03x-%04x%04x%04x\n", parts[0], parts[1], parts[2],
@@ -172,6 +180,17 @@ const struct proc_row proc_machine_rows[] = {
     {"/proc/swaps", "Filename\tType\tSize\tUsed\tPriority"},
     {"/proc/vmstat", "pgpgin 0\npgpgout 0\npswpin 0\npswpout 0\npgfault 0\npgmajfault 0"},
     {"/proc/tty/drivers", "pty_slave /dev/pts 136 0-1048575 pty:slave"},
+    {"/proc/net/tcp", .print = print_network},
+    {"/proc/net/tcp6", .print = print_network},
+    {"/proc/net/udp", .print = print_network},
+    {"/proc/net/udp6", .print = print_network},
+    {"/proc/net/unix", .print = print_network},
+    {"/proc/net/if_inet6", .print = print_network},
+    {"/proc/net/route", .print = print_network},
+    {"/proc/net/netstat",
+     "TcpExt: ListenOverflows ListenDrops\nTcpExt: 0 0\nIpExt: InOctets OutOctets\nIpExt: 0 0"},
+    {"/proc/net/snmp",
+     "Ip: Forwarding DefaultTTL\nIp: 2 64\nTcp: InSegs OutSegs RetransSegs\nTcp: 0 0 0"},
     {"/proc/net/dev",
      "Inter-| Receive | Transmit\n face |bytes packets errs drop fifo frame compressed "
      "multicast|bytes packets errs drop fifo colls carrier compressed\n    lo: 0 0 0 0 0 0 0 0 0 0 "
@@ -211,9 +230,9 @@ const struct proc_row proc_machine_rows[] = {
     {"/proc/sys/fs/pipe-max-size", "1048576"},
     {"/proc/sys/net/core/somaxconn", "4096"},
     {"/proc/sys/net/core/rmem_default", "212992"},
-    {"/proc/sys/net/core/rmem_max", "212992"},
+    {"/proc/sys/net/core/rmem_max", "4194304"},
     {"/proc/sys/net/core/wmem_default", "212992"},
-    {"/proc/sys/net/core/wmem_max", "212992"},
+    {"/proc/sys/net/core/wmem_max", "4194304"},
     {"/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999"},
     {"/proc/sys/net/ipv4/tcp_fastopen", "0"},
     {"/proc/sys/net/ipv4/tcp_fin_timeout", "60"},
@@ -225,6 +244,8 @@ const struct proc_row proc_machine_rows[] = {
     {"/proc/sys/net/ipv4/tcp_syn_retries", "6"},
     {"/proc/sys/net/ipv4/tcp_rmem", "4096\t131072\t6291456"},
     {"/proc/sys/net/ipv4/tcp_wmem", "4096\t16384\t4194304"},
+    {"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
+    {"/proc/sys/net/unix/max_dgram_qlen", "512"},
     {"/proc/sys/net/ipv6/bindv6only", "0"},
     {"/proc/sys/net/ipv6/conf/all/disable_ipv6", "0"},
     {"/sys/devices/system/cpu/online", .print = print_all_list},

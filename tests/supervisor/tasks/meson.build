@@ -1,2 +1,2 @@
-probe_sources += files('probe_processes.c')
+probe_sources += files('probe_jobs.c', 'probe_processes.c', 'probe_settings.c')
 supervisor_tests += files('test_tasks.c')
