@@ -256,7 +256,7 @@ def files_after_a_power_cut(code):
     files = []
     for survive_any in ("false", "true"):
         run(file, "--out", "r.db", "--level", "trace",
-            "--set", f'nodes[0].host={{"disk": {{"survive_any": {survive_any}}}}}')
+            "--set", f'nodes[0].host={{"disk": {{"lazy": true, "survive_any": {survive_any}}}}}')
         files.append(log_lines("r.db")[-1])
     return files
 
@@ -357,6 +357,27 @@ def long_saved_files_keep_the_failure_in_another_checkout():
     os.rename("first", "second")
     assert "the index is corrupt" in run("second/small.json")["details"]["starts_again"]
     assert "the index is corrupt" in fallacy("test", "second/found", "--trust", code=1)
+
+
+def test_replay_names_a_changed_import_whose_writes_change_the_hash():
+    os.mkdir("parts")
+    Path("parts/value.py").write_text("TEXT = 'a'\n")
+    Path("outside").write_text("1")
+    Path("main.py").write_text(
+        f"import socket, time, parts.value\nopen({os.path.abspath('outside')!r}).read()\n"
+        "open('f', 'w').write(parts.value.TEXT)\nlistener = socket.create_server(('', 1))\ntime.sleep(1000)\n")
+    run(scenario({"command": "/usr/bin/python3 -BS {product}/main.py"}), "--out", "r.db")
+    Path("parts/value.py").write_text("TEXT = 'b'\n")
+    Path("outside").write_text("2")
+    done = subprocess.run([PROGRAM, "replay", "r.db", "--trust"], capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and done.stderr.count("has changed") == 2, done
+    assert "parts/value.py has changed" in done.stderr and "outside has changed" in done.stderr, done
+
+
+def test_a_power_cut_names_the_files_that_it_damages():
+    files_after_a_power_cut("f = os.open('f', os.O_CREAT | os.O_WRONLY)\nos.fsync(f)\nos.write(f, b'abc')")
+    told = [line for line in log_lines("r.db") if line.startswith("the power cut")]
+    assert len(told) == 1 and "left /data/f with 0 bytes instead of 3 (last written at" in told[0], told
 
 
 def test_replay_names_a_changed_adapter():

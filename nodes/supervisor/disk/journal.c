@@ -178,18 +178,33 @@ static void commit_survivors(struct disk *disk)
     commit_needed(disk, &(struct needs){.mark = ++disk->order}, UINT64_MAX);
 }
 
+/* Files that came and went since the last commit are not worth a line. */
+static void mark_transient(struct disk *disk)
+{
+    const struct record *record;
+    disk->order++;
+    TAILQ_FOREACH(record, &disk->journal, link)
+    {
+        if (record->to.folder && !record->from.folder && record->subject->names == 0) {
+            record->subject->needed.name = disk->order;
+        }
+    }
+}
+
 static void undo(struct disk *disk, const struct record *record)
 {
-    if (record->to.folder) {
-        power_tell(disk, record->from.folder ? "undid the rename to" : "undid the creation of",
+    if ((record->to.folder || record->from.folder) && record->subject->needed.name != disk->order) {
+        power_tell(disk,
+                   !record->to.folder    ? "undid the removal of"
+                   : record->from.folder ? "undid the rename to"
+                                         : "undid the creation of",
                    record->subject, "");
+    }
+    if (record->to.folder) {
         disk_set_entry(disk, record->to.folder, record->to.text, record->replaced);
     }
     if (record->from.folder) {
         disk_set_entry(disk, record->from.folder, record->from.text, record->subject);
-        if (!record->to.folder) {
-            power_tell(disk, "undid the removal of", record->subject, "");
-        }
     }
 }
 
@@ -197,6 +212,7 @@ uint32_t journal_cut_power(struct disk *disk)
 {
     uint32_t lost = 0;
     commit_survivors(disk);
+    mark_transient(disk);
     for (struct record *older, *record = TAILQ_LAST(&disk->journal, journal); record;
          record = older) {
         older = TAILQ_PREV(record, journal, link);

@@ -168,10 +168,32 @@ static void close_inode(struct machine *m, struct file *file)
     disk_drop(m->disk, inode);
 }
 
+static long control_inode(struct thread *t, struct file *file, int command, uint64_t argument)
+{
+    switch (command) {
+    case F_GET_SEALS:
+    case F_ADD_SEALS:
+        return seal_control(t, file, command, argument);
+    case F_GETLEASE:
+        return F_UNLCK;
+    case F_NOTIFY:
+        if ((uint32_t)argument & ~DN_MULTISHOT) {
+            call_uses(t, "F_NOTIFY");
+            return -EINVAL;
+        }
+        return 0; /* It asks for no event. */
+    case F_SETLEASE:
+        call_uses(t, "F_SETLEASE");
+        return -EINVAL;
+    default:
+        return CALL_UNKNOWN;
+    }
+}
+
 static const struct file_type inode_type = {.read = read_inode,
                                             .write = write_inode,
                                             .readable_bytes = inode_readable_bytes,
-                                            .fcntl = seal_control,
+                                            .fcntl = control_inode,
                                             .close = close_inode};
 
 struct inode_file *inode_file_of(struct file *file)

@@ -9,6 +9,9 @@ long memory_map(struct thread *t, struct inode *inode, int access, uint64_t a[6]
 {
     struct machine *m = t->machine;
     const int own = disk_file(m->disk, inode, false);
+    if (own == -ENOMEM) {
+        notice_limit(m, t->process->program, "maps more files than this computer allows");
+    }
     const long real = own < 0 ? own : guest_open(&t->guest, &m->shared, own, access);
     if (real < 0) {
         return real;
@@ -83,9 +86,6 @@ static long on_memfd_create(struct thread *t)
 long seal_control(struct thread *t, struct file *file, int command, uint64_t argument)
 {
     struct inode *inode = file->inode;
-    if (command != F_GET_SEALS && command != F_ADD_SEALS) {
-        return CALL_UNKNOWN;
-    }
     if (inode->mount <= MOUNT_DATA || !S_ISREG(inode->mode)) {
         return -EINVAL;
     }

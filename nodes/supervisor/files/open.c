@@ -45,6 +45,10 @@ static long open_inode(struct thread *t, struct inode *inode, int flags)
     }
     if (S_ISREG(inode->mode)) {
         long error = disk_open(t->machine->disk, inode, access_of(flags) & W_OK);
+        if (error == -EMFILE || error == -ENFILE) {
+            notice_limit(t->machine, t->process->program,
+                         "opens more real files than this computer allows");
+        }
         error = !error && flags & O_TRUNC ? inode_truncate(t, inode, 0) : error;
         return error ? error : add_file(t, inode, flags);
     }

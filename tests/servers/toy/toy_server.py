@@ -23,7 +23,8 @@ if restarted and "hangs_at_restart" in defects:
     time.sleep(1000)
 file = os.open("writes", os.O_RDWR | os.O_CREAT | os.O_APPEND)
 os.fsync(os.open(".", os.O_RDONLY))
-registers = dict(line.split() for line in os.read(file, 1 << 20).splitlines())
+# A failed sync can leave zeros in place of a line.
+registers = dict(line.split() for line in os.read(file, 1 << 20).replace(b"\0", b"").splitlines())
 print(f"leads in term {1 + restarted}", flush=True)
 unapplied: list[tuple[float, bytes, bytes]] = []
 connection = listener.accept()[0]
