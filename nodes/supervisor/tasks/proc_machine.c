@@ -191,6 +191,8 @@ const struct proc_row proc_machine_rows[] = {
      "TcpExt: ListenOverflows ListenDrops\nTcpExt: 0 0\nIpExt: InOctets OutOctets\nIpExt: 0 0"},
     {"/proc/net/snmp",
      "Ip: Forwarding DefaultTTL\nIp: 2 64\nTcp: InSegs OutSegs RetransSegs\nTcp: 0 0 0"},
+    {"/proc/net/sockstat",
+     "sockets: used 0\nTCP: inuse 0 orphan 0 tw 0 alloc 0 mem 0\nUDP: inuse 0 mem 0"},
     {"/proc/net/dev",
      "Inter-| Receive | Transmit\n face |bytes packets errs drop fifo frame compressed "
      "multicast|bytes packets errs drop fifo colls carrier compressed\n    lo: 0 0 0 0 0 0 0 0 0 0 "
