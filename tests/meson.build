@@ -241,6 +241,12 @@ if not get_option('core_only')
     timeout: 900, suite: 'long', priority: 2, env: tests_env)
   test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
     suite: 'release', priority: 2, env: tests_env)
+  if supervises and criterion_dep.found()
+    commands = [files('supervisor/exec_check.py'), fallacy_exe, contained]
+    test('exec', python, args: commands, protocol: 'tap', timeout: 240, suite: ['medium', 'slow'], env: tests_env)
+    test('exec_long', python, args: commands + ['--long'], protocol: 'tap', timeout: 900, suite: 'long',
+      priority: 2, env: tests_env)
+  endif
   test('debugger', python, args: [files('debugger_check.py'), fallacy_exe],
     protocol: 'tap', suite: ['long', 'plain'], timeout: 120, priority: 1, workdir: meson.project_source_root())
   test('setup', python, args: files('setup_check.py'), protocol: 'tap', suite: 'short')
