@@ -111,6 +111,7 @@ uint64_t spinner_wake(struct thread *t)
     }
     free(t->spinner);
     t->spinner = NULL;
+    rseq_interrupt(t);
     guest_watch_hurry();
     return SIM_NEVER;
 }

@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -91,7 +92,7 @@ def test_every_system_call_has_one_row():
     macros = subprocess.check_output(["gcc", "-dM", "-E", "-"], input="#include <sys/syscall.h>", text=True)
     calls = [name for name, number in re.findall(r"#define __NR_(\w+) (\d+)", macros)
              if int(number) < 335 or 424 <= int(number) <= 450]  # Those of Linux 6.1.
-    wrong = {name: names.count(name) for name in calls + names if names.count(name) != 1}
+    wrong = [call for call in calls if sum(fnmatchcase(call, name) for name in names) != 1]
     assert len(calls) > 300 and not wrong, wrong
     assert all(row["summary"] == "full" or ": " in row["summary"] for row in rows)
 

@@ -154,8 +154,9 @@ static struct thread *leave_one_thread(struct thread *caller)
         struct thread *t = m->threads[i];
         if (t->process == caller->process && t != first && t->wait != WAIT_ENDED) {
             call_release(t);
-            guest_exit(&t->guest);
             t->wait = WAIT_ENDED;
+            futex_abandon(t);
+            guest_exit(&t->guest);
         }
     }
     for (struct process *child = m->processes; child; child = child->next) {

@@ -19,6 +19,25 @@ static void heap_and_vector(void)
                  (char *)getauxval(AT_BASE) + 1);
 }
 
+static void use_12_mib(void)
+{
+    char block[12 << 20];
+    (void)memset(block, 1, sizeof block);
+    _exit(block[5]);
+}
+
+static void stack_limit(void)
+{
+    for (rlim_t mib = 8; mib <= 16; mib += 8) {
+        const pid_t child = fork();
+        if (child == 0) {
+            (void)setrlimit(RLIMIT_STACK, &(struct rlimit){mib << 20, mib << 20});
+            use_12_mib();
+        }
+        (void)SHOW(status_of(child));
+    }
+}
+
 static void execute_by_descriptor(void)
 {
     char *const arguments[] = {"echo", "executed", NULL};
@@ -32,6 +51,7 @@ static void execute_by_descriptor(void)
 
 static const struct probe probes[] = {{"heap_and_vector", heap_and_vector},
 
+                                      {"stack_limit", stack_limit},
                                       {"execute_by_descriptor", execute_by_descriptor},
                                       {NULL}};
 PROBES(probes, AS_ON_LINUX)
