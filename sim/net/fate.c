@@ -39,6 +39,16 @@ static uint32_t loss_ppm_now(struct sim_link *link, const struct sim_link_knobs 
     return link->bad_state ? knobs->burst_loss_ppm : knobs->loss_ppm;
 }
 
+/* Bursts are shorter than timeouts, so after one the state has its stationary distribution. */
+static void redraw_state(struct sim_link *link, uint32_t output)
+{
+    const uint64_t enter = link->set->knobs.burst_enter_ppm;
+    if (enter) {
+        link->bad_state =
+            ppm_of(output) < enter * SIM_PPM / (enter + link->set->knobs.burst_leave_ppm);
+    }
+}
+
 static void rare_fates(struct sim_world *world, const struct sim_link *link,
                        const struct sim_link_knobs *knobs, bool stream, uint64_t u1,
                        struct sim_fate *fate)
@@ -271,6 +281,9 @@ static void draw_fate(struct sim_world *world, struct sim_link *link, bool strea
     } else {
         rare_fates(world, link, knobs, stream, u1, fate);
     }
+    if (SIM_UNLIKELY(world->packet == SIM_PACKET_RESENT) && link->last_arrival_ns < world->now_ns) {
+        redraw_state(link, (uint32_t)sim_mix64(u1));
+    }
     const uint32_t loss_ppm = loss_ppm_now(link, knobs, burst_output);
     if (is_hit(loss_output, loss_ppm)) {
         fate->flags |= SIM_FATE_LOST;
@@ -282,9 +295,6 @@ void sim_fate_next(struct sim_world *world, struct sim_link *link, uint32_t from
 {
     link->ordinal++;
     *fate = (struct sim_fate){.flags = 0};
-    if (SIM_UNLIKELY(world->packet == SIM_PACKET_RESENT) && link->last_arrival_ns < world->now_ns) {
-        link->bad_state = false; /* Bursts are shorter than timeouts. */
-    }
     if (SIM_LIKELY(link->set->certain)) {
         sim_rng_skip(&link->rng, SIM_FATE_OUTPUTS);
         fate->delay_ns = certain_delay_ns(link);
@@ -304,9 +314,8 @@ static bool is_lost(struct sim_link *link, bool after_pause, struct sim_rng *rng
     const uint32_t burst_output = sim_rng_u32(rng);
     const uint32_t loss_output = sim_rng_u32(rng);
     const uint32_t state_output = sim_rng_u32(rng);
-    if (after_pause && knobs->burst_enter_ppm) { /* The state's stationary distribution. */
-        const uint64_t enter = knobs->burst_enter_ppm;
-        link->bad_state = ppm_of(state_output) < enter * SIM_PPM / (enter + knobs->burst_leave_ppm);
+    if (after_pause) {
+        redraw_state(link, state_output);
     }
     return is_hit(loss_output, loss_ppm_now(link, knobs, burst_output));
 }

@@ -31,6 +31,12 @@ struct in6_addr address_loopback(bool v4)
     return v4 ? address_v4(INADDR_LOOPBACK) : in6addr_loopback;
 }
 
+struct in6_addr address_all_nodes(bool v4)
+{
+    return v4 ? address_v4(INADDR_ALLHOSTS_GROUP)
+              : (struct in6_addr){.s6_addr = {0xff, 2, [15] = 1}};
+}
+
 bool address_is_any(struct in6_addr a)
 {
     return address_is_v4(a) ? last_word(a) == INADDR_ANY : address_equal(a, in6addr_any);

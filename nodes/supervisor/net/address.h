@@ -53,6 +53,7 @@ static inline bool endpoint_equal(struct endpoint a, struct endpoint b)
 struct in6_addr address_v4(uint32_t number); /* In the host's byte order. */
 struct in6_addr address_of(uint32_t node, bool v4);
 struct in6_addr address_loopback(bool v4);
+struct in6_addr address_all_nodes(bool v4); /* The group that every interface has joined. */
 bool address_is_any(struct in6_addr a);
 bool address_is_loopback(struct in6_addr a);
 bool address_is_multicast(struct in6_addr a);

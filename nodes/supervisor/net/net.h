@@ -12,7 +12,7 @@ void network_attach(struct machine *m);
 void network_detach(struct machine *m); /* After its processes have ended. */
 
 void network_address_text(uint32_t node, char text[16]);
-/* Append the text of /proc/net/NAME: tcp, tcp6, udp, udp6, unix, if_inet6 or route. */
+/* Append the text of /proc/net/NAME: tcp, tcp6, udp, udp6, unix, igmp, igmp6, if_inet6 or route. */
 void network_table(const struct machine *m, const char *name, struct bytes *text);
 
 /* For close(): CALL_WAITS while the file is a socket that SO_LINGER holds open, or else 0. */

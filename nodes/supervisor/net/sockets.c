@@ -210,8 +210,9 @@ static long choose_inet(const struct thread *t, int type, int number,
         call_uses(t, "SOCK_RAW");
         return -EPERM;
     }
-    /* Go tries Multipath TCP for every listener, and many kernels lack it. */
-    if (number && number != IPPROTO_TCP && number != IPPROTO_UDP && number != IPPROTO_MPTCP) {
+    if (number == IPPROTO_MPTCP) {
+        call_uses(t, "IPPROTO_MPTCP");
+    } else if (number && number != IPPROTO_TCP && number != IPPROTO_UDP) {
         call_uses(t, "IP protocol %d", number);
     }
     if (type != SOCK_STREAM && type != SOCK_DGRAM) {

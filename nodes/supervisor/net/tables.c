@@ -63,13 +63,47 @@ static void list_unix(const struct network *n, struct bytes *text)
     }
 }
 
+static void print_v6(struct bytes *text, struct in6_addr address)
+{
+    for (int i = 0; i < 4; i++) {
+        print(text, "%08x", ntohl(address.s6_addr32[i]));
+    }
+}
+
+static void print_group(struct bytes *text, int index, struct in6_addr group)
+{
+    if (address_is_v4(group)) {
+        print(text, "\t\t\t\t%08X     1 0:00000000\t\t0\n", group.s6_addr32[3]);
+    } else {
+        print(text, "%-4d %-15s ", index, interface_of(0, index).name);
+        print_v6(text, group);
+        print(text, "     1 00000004 0\n");
+    }
+}
+
+static void list_groups(const struct network *n, int index, bool v4, struct bytes *text)
+{
+    if (v4) {
+        print(text, "%s%d\t%-10s:     1      V3\n",
+              index == LOOPBACK ? "Idx\tDevice    : Count Querier\tGroup    Users Timer\tReporter\n"
+                                : "",
+              index, interface_of(0, index).name);
+    }
+    for (const struct socket *s = NULL; (s = network_next(n, s));) {
+        for (uint32_t i = 0; i < s->group_count; i++) {
+            if (s->groups[i].interface == index && address_is_v4(s->groups[i].group) == v4) {
+                print_group(text, index, s->groups[i].group);
+            }
+        }
+    }
+    print_group(text, index, address_all_nodes(v4));
+}
+
 static void list_addresses(uint32_t node, struct bytes *text)
 {
     for (int index = LOOPBACK; index <= ETHERNET; index++) {
         const struct interface interface = interface_of(node, index);
-        for (int i = 0; i < 4; i++) {
-            print(text, "%08x", ntohl(interface.addresses[false].s6_addr32[i]));
-        }
+        print_v6(text, interface.addresses[false]);
         print(text, " %02d %02x %02x 80 %8s\n", index, interface.prefix_bits[false],
               index == LOOPBACK ? HOST_SCOPE : 0U, interface.name);
     }
@@ -87,6 +121,9 @@ void network_table(const struct machine *m, const char *name, struct bytes *text
         list_unix(network_of(m), text);
     } else if (strcmp(name, "if_inet6") == 0) {
         list_addresses(sim_self(m->env), text);
+    } else if (strstr(name, "igmp")) {
+        list_groups(network_of(m), LOOPBACK, !strchr(name, '6'), text);
+        list_groups(network_of(m), ETHERNET, !strchr(name, '6'), text);
     } else if (strcmp(name, "route") == 0) {
         print(text, "Iface\tDestination\tGateway "
                     "\tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n");

@@ -50,7 +50,6 @@ static int interface_used(const struct packet *p)
 /* By default a socket gets the groups that any socket of its machine has joined. */
 static bool is_member(const struct socket *s, const struct packet *p)
 {
-    static const struct in6_addr all_nodes = {.s6_addr = {0xff, 2, [15] = 1}};
     const struct membership wanted = {p->to.address, interface_used(p)};
     const bool takes_all =
         address_is_v4(wanted.group) ? OPTION(s, IP_MULTICAST_ALL) : OPTION(s, IPV6_MULTICAST_ALL);
@@ -59,8 +58,7 @@ static bool is_member(const struct socket *s, const struct packet *p)
             return true;
         }
     }
-    return takes_all && (address_equal(wanted.group, all_nodes) ||
-                         address_equal(wanted.group, address_v4(INADDR_ALLHOSTS_GROUP)));
+    return takes_all && address_equal(wanted.group, address_all_nodes(address_is_v4(wanted.group)));
 }
 
 /* ---- Arriving ------------------------------------------------------------------------------ */
