@@ -116,7 +116,8 @@ struct machine {
     struct queued_notice *last_notice;
     struct queued_notice *taken;
     uint64_t busy_until_ns; /* When its calls so far would be over at a sustainable rate. */
-    uint64_t busy_lines;    /* Of output, since it was last idle. */
+    bool loaded[1 << 14]; /* The real files that it has opened, by the low bits of their numbers. */
+    uint64_t busy_lines;  /* Of output, since it was last idle. */
     uint64_t printed_bytes;
     struct {
         uint64_t tick;      /* Of the last look at the next two. */

@@ -40,6 +40,14 @@ void scheduler_set_clocks(struct machine *m)
 
 /* ---- One step ------------------------------------------------------------------------------ */
 
+void scheduler_note_opened(struct machine *m, const struct inode *inode)
+{
+    if (inode && inode->real && !m->loaded[inode->number % sizeof m->loaded]) {
+        m->loaded[inode->number % sizeof m->loaded] = true;
+        m->busy_until_ns = now_ns(m);
+    }
+}
+
 static void charge_call(struct thread *t)
 {
     struct machine *m = t->machine;

@@ -10,4 +10,8 @@ void scheduler_set_clocks(struct machine *m);
 /* Run threads for one slice, and set the timer for the next. */
 void scheduler_run(struct machine *m);
 
+/* A program that opens an installed file for the first time is loading, not polling, so its calls
+ * become cheap again. Some runtimes need a million calls to start. Accepts NULL. */
+void scheduler_note_opened(struct machine *m, const struct inode *inode);
+
 #endif

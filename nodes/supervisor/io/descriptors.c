@@ -3,6 +3,8 @@
 
 #include <linux/close_range.h>
 
+#include "nodes/supervisor/scheduler.h"
+
 void *file_new(struct machine *m, const struct file_type *type, size_t size_bytes, int flags)
 {
     struct file *file = disk_alloc(size_bytes);
@@ -109,6 +111,7 @@ long descriptor_add(struct thread *t, struct file *file, int lowest, bool closes
         file_release(t->machine, file);
         return -EMFILE;
     }
+    scheduler_note_opened(t->machine, file->inode);
     descriptor_set(t->machine, t->process, lowest, file, closes_on_exec);
     return lowest;
 }
