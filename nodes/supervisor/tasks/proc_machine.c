@@ -187,6 +187,8 @@ const struct proc_row proc_machine_rows[] = {
     {"/proc/net/unix", .print = print_network},
     {"/proc/net/if_inet6", .print = print_network},
     {"/proc/net/route", .print = print_network},
+    {"/proc/net/igmp", .print = print_network},
+    {"/proc/net/igmp6", .print = print_network},
     {"/proc/net/netstat",
      "TcpExt: ListenOverflows ListenDrops\nTcpExt: 0 0\nIpExt: InOctets OutOctets\nIpExt: 0 0"},
     {"/proc/net/snmp",
