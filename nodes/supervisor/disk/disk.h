@@ -5,7 +5,7 @@
  *
  * 1. Changes of names and truncations enter a journal, and become durable in order.
  * 2. The journal commits after 5 s, and at each sync that needs it.
- * 3. Written bytes wait for a sync of their file, or for 30 s. Until then the file does not grow.
+ * 3. Written bytes wait for a sync of their file, or for up to 30 s. Only then does it grow.
  * 4. If a file replaces another by a rename, or is closed after a truncation to nothing, its bytes
  *    are durable with the next commit (auto_da_alloc). Unlike in ext4, the truncation counts only
  *    if the file had durable bytes.

@@ -26,6 +26,7 @@ struct page {
 struct change {
     TAILQ_ENTRY(change) link;
     uint64_t order; /* Equal in the changes of one write. */
+    uint64_t at_ns;
     uint64_t offset;
     uint32_t size_bytes;
     uint32_t written_bytes; /* Without the rest of its sectors. */
@@ -105,6 +106,8 @@ void changes_expect(struct disk *disk, struct inode *inode);
 void change_add(struct disk *disk, struct inode *inode, struct page *page, struct span written);
 void change_drop(struct disk *disk, struct inode *inode, struct change *change);
 bool change_allocates(const struct inode *inode, const struct change *change);
+/* Make durable all writes of at least this age, and the names before them. */
+void changes_write_older(struct disk *disk, uint64_t age_ns);
 /* Do to the subject's bytes what a record says. */
 void changes_commit(struct disk *disk, const struct record *record);
 

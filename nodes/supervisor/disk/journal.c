@@ -128,7 +128,9 @@ static void need_basis(const struct disk *disk, struct needs *needs, const struc
     if (moves || !knobs_of(disk)->posix) {
         need_path(needs, record->to.folder);
     }
-    needs->all |= moves && S_ISDIR(subject->mode); /* Otherwise folders could form a cycle. */
+    /* Otherwise folders could form a cycle. */
+    needs->all |=
+        moves && (S_ISDIR(subject->mode) || (record->replaced && S_ISDIR(record->replaced->mode)));
 }
 
 static void commit_needed(struct disk *disk, struct needs *needs, uint64_t order)

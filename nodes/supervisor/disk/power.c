@@ -191,6 +191,9 @@ uint32_t power_cut(struct disk *disk)
     struct inode *inode;
     disk->written_back_ns = 0;
     disk_write_back(disk);
+    if (!knobs_of(disk)->is_lazy) { /* Another process may have synced, or filled the cache. */
+        changes_write_older(disk, sim_random_between(disk->env, 0, WRITE_BACK_NS));
+    }
     for (struct inode *next = LIST_FIRST(&disk->dirty); (inode = next);) {
         disk_hold(inode);
         draw_survivors(disk, inode);

@@ -24,6 +24,7 @@ void change_add(struct disk *disk, struct inode *inode, struct page *page, struc
     const uint64_t end = sim_min((written.end + unit - 1) / unit * unit, inode->size_bytes);
     struct change *change = disk_resize(NULL, sizeof *change + (end - begin));
     *change = (struct change){.order = disk->order,
+                              .at_ns = sim_monotonic_ns(disk->env),
                               .offset = begin,
                               .size_bytes = (uint32_t)(end - begin),
                               .written_bytes = (uint32_t)(written.end - written.begin)};
@@ -197,6 +198,25 @@ void disk_finish_sync(struct disk *disk, struct inode *inode, const struct sync 
         if (!lies && (inode || !TAILQ_EMPTY(&each->changes))) {
             finish_file(disk, each, sync, ok);
         }
+    }
+}
+
+void changes_write_older(struct disk *disk, uint64_t age_ns)
+{
+    struct sync sync = {.span = SPAN_ALL};
+    struct inode *inode;
+    LIST_FOREACH(inode, &disk->dirty, of_dirty)
+    {
+        for (const struct change *change = TAILQ_FIRST(&inode->changes);
+             change && sim_monotonic_ns(disk->env) - change->at_ns >= age_ns;
+             change = TAILQ_NEXT(change, link)) {
+            sync.order = sim_max(sync.order, change->order);
+        }
+    }
+    journal_commit(disk, sync.order);
+    LIST_FOREACH(inode, &disk->dirty, of_dirty)
+    {
+        write_out(disk, inode, &sync, true);
     }
 }
 

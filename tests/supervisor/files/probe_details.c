@@ -5,6 +5,7 @@
 #include <linux/openat2.h>
 #include <sys/inotify.h>
 #include <sys/mman.h>
+#include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -222,6 +223,73 @@ static void remapped(void)
     TRY(msync(guarded, 1, MS_SYNC));
 }
 
-static const struct probe faults[] = {
-    {"failed_sync", failed_sync}, {"remapped", remapped}, {NULL, NULL}};
+static long below(long limit)
+{
+    uint32_t value = 0;
+    return getrandom(&value, sizeof value, 0) < 0 ? 0 : value % limit;
+}
+
+static int change_names(void)
+{
+    static const char *const names[] = {"a", "b", "c", "a/a", "a/b", "b/a", "b/b", "a/a/a"};
+    const char *one = names[below(8)];
+    const char *other = names[below(8)];
+    switch (below(7)) {
+    case 0:
+        return mkdir(one, 0755);
+    case 1:
+        return (int)write(creat(one, 0644), "x", 1);
+    case 2:
+        return remove(one);
+    case 3:
+        return link(one, other);
+    case 4:
+        return fsync(open(one, O_RDONLY));
+    default:
+        return renameat2(AT_FDCWD, one, AT_FDCWD, other, below(2) ? RENAME_EXCHANGE : 0);
+    }
+}
+
+/* Makes the same changes to the file "kept" and to an array, which becomes the file "model". */
+static void random_changes(void)
+{
+    static char model[8 * PAGE];
+    const int file = new_file("kept");
+    char *mapped = below(2) ? mmap(NULL, sizeof model, PROT_WRITE, MAP_SHARED, file, 0) : NULL;
+    long size = 0;
+    bool failed = false;
+    for (int step = 0; step < 100; step++) {
+        const long at = below(5 * PAGE);
+        const long count = 1 + below(3 * PAGE);
+        const long kind = below(6);
+        if (kind == 0) {
+            failed |= ftruncate(file, size = at) != 0;
+            memset(model + at, 0, sizeof model - (size_t)at);
+        } else if (kind == 1) {
+            failed |= fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, count) != 0;
+            memset(model + at, 0, (size_t)count);
+        } else if (kind == 2) {
+            failed |= sync_file_range(file, at, count, SYNC_FILE_RANGE_WRITE) != 0;
+        } else if (kind == 3 && mapped && at < size) {
+            mapped[at] = model[at] = (char)step;
+        } else {
+            failed |= pwrite(file, memset(model + at, step, (size_t)count), (size_t)count, at) < 0;
+            size = at + count > size ? at + count : size;
+        }
+        (void)change_names();
+    }
+    const int copy = new_file("model");
+    if (failed || write(copy, model, (size_t)size) < 0 || fdatasync(file) || fsync(copy) ||
+        fsync(open(".", O_RDONLY))) {
+        perror("failed");
+    }
+    for (int step = 0; step < 100; step++) {
+        (void)change_names();
+    }
+}
+
+static const struct probe faults[] = {{"failed_sync", failed_sync},
+                                      {"remapped", remapped},
+                                      {"random_changes", random_changes},
+                                      {NULL, NULL}};
 PROBES(faults, INSIDE_ONLY)

@@ -177,6 +177,31 @@ Test(files, pages_are_reordered_but_appended_bytes_are_not)
     cr_expect_null(strchr(seen, 'z'), "%s", seen);
 }
 
+Test(files, a_whole_file_may_be_written_back_early)
+{
+    uint32_t whole = 0;
+    rig_plan(&stage, 1);
+    writes_early = true;
+    for (seed = 1; seed <= 16; seed++) {
+        whole += strcmp(after_fault(SIM_FAULT_CRASH, 15, "echo A >a", "cat a"), "A\n") == 0;
+    }
+    cr_expect(whole > 0 && whole < 16);
+}
+
+Test(files, a_sync_keeps_the_result_of_random_changes_with_any_knobs)
+{
+    rig_plan(&stage, 1);
+    writes_early = true;
+    for (seed = 1; seed <= 24; seed++) {
+        *disk_knobs() = (struct sim_disk_knobs){.survive_ppm = seed % 2 * SIM_PPM / 2,
+                                                .survive_any = seed % 3 == 1,
+                                                .posix = seed % 3 == 2};
+        cr_expect_str_eq(after_fault(SIM_FAULT_CRASH, 5, PROBE " random_changes",
+                                     "cmp kept model && ls -R >/dev/null && echo equal"),
+                         "equal\n", "seed %d: %s", (int)seed, rig_output[0]);
+    }
+}
+
 Test(files, a_sector_never_keeps_only_the_later_write)
 {
     rig_plan(&stage, 1);
