@@ -55,6 +55,7 @@ struct thread {
     struct pollfd *polled;
     size_t polled_count;
     uint64_t futex;
+    uint64_t futex_key; /* Its memory_key(); 0: not yet known. */
     uint32_t futex_bits;
     uint64_t order; /* Of a futex's waiters. */
     struct sync sync;

@@ -16,6 +16,7 @@ if supervises
     'guest/instruction.c',
     'guest/launch.c',
     'guest/load.c',
+    'guest/rdrand.c',
     'guest/space.c',
     'guest/spin.c',
     'guest/watch.c',

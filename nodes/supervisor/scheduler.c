@@ -67,8 +67,7 @@ static int on_fault(struct thread *t, const siginfo_t *fault)
                                                        t->process->limits[RLIMIT_STACK].rlim_cur)) {
         return 0;
     }
-    const bool emulated = fault->si_signo == SIGSEGV && fault->si_code == SI_KERNEL &&
-                          guest_emulate(&t->guest, t->machine->shared.page);
+    const bool emulated = guest_emulate(&t->guest, t->machine->shared.page, fault);
     const bool stops = emulated ? t->guest.steps : fault->si_signo == SIGTRAP;
     return (stops && debugger_trapped(t)) || emulated ? 0 : signal_fault(t, fault->si_signo);
 }

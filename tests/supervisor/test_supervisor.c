@@ -1,5 +1,4 @@
 /* The supervisor, with the small programs of guests/. */
-#include <asm/prctl.h>
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <linux/filter.h>
@@ -79,11 +78,11 @@ Test(supervisor, each_cure_makes_two_runs_equal_that_differ_without_it)
 
 Test(supervisor, the_cpu_hides_its_random_numbers)
 {
-    char *flags = natively("grep -m1 cpuid_fault /proc/cpuinfo | grep rdrand");
-    const bool traps = flags[0];
+    char *flags = natively("grep -m1 rdrand /proc/cpuinfo");
+    const bool has_it = flags[0];
     free(flags);
-    if (!traps) {
-        cr_skip_test("this cpu cannot trap cpuid, or has no rdrand");
+    if (!has_it) {
+        cr_skip_test("this cpu has no rdrand");
     }
     expect_cure("cpuid", "cpuid");
 }
@@ -123,10 +122,7 @@ static void forbid(long call)
 
 Test(supervisor, a_run_is_the_same_without_seccomp_notifications)
 {
-    /* Where the cpu cannot trap cpuid, the line of that name has a real random number. */
-    const char *const command = syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0
-                                    ? PROBES "; date +%N"
-                                    : PROBES " | grep -v ^cpuid; date +%N";
+    const char *const command = PROBES "; date +%N";
     char *with = strdup(rig_once(command, 1));
     EXPECT_IN(with, ENDED);
     forbid(SYS_pidfd_getfd);
@@ -140,9 +136,9 @@ Test(supervisor, a_run_is_the_same_without_seccomp_notifications)
 Test(supervisor, an_unknown_call_is_refused_and_named_once)
 {
     const char *output = rig_once(PROBE " unknown_call", 1);
-    EXPECT_IN(output, "syscall(SYS_chroot, \"/data\") = -1 ENOSYS\nsyscall");
-    const char *named = strstr(rig_departures, "chroot\n");
-    cr_expect(named && !strstr(named + 1, "chroot"), "%s", rig_departures);
+    EXPECT_IN(output, "syscall(SYS_acct, \"/data\") = -1 ENOSYS\nsyscall");
+    const char *named = strstr(rig_departures, "acct\n");
+    cr_expect(named && !strstr(named + 1, "acct"), "%s", rig_departures);
 }
 
 Test(supervisor, an_endless_loop_is_diagnosed)

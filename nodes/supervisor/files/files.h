@@ -33,8 +33,9 @@ long lock_control(struct thread *t, struct file *file, int command);
 void locks_release(struct machine *m, struct inode *inode, const void *owner);
 
 /* memory.c */
-/* Do two addresses, in different memories, show the same byte? */
-bool memory_is_shared(const struct thread *a, uint64_t in_a, const struct thread *b, uint64_t in_b);
+/* Equal for two addresses, in any memories, that show the same shared byte. It is slow. */
+#define MEMORY_PRIVATE 1
+uint64_t memory_key(const struct thread *t, uint64_t address);
 
 /* segments.c: release all segments of shared memory, or only those that are removed and detached.
  */

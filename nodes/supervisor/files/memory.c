@@ -2,6 +2,7 @@
  */
 #include "nodes/supervisor/files/files_internal.h"
 
+#include <fnmatch.h>
 #include <sys/mman.h>
 #include <sys/sysmacros.h>
 
@@ -18,7 +19,7 @@ long memory_map(struct thread *t, struct inode *inode, int access, uint64_t a[6]
     }
     m->disk->corrupted |= inode->corrupted;
     a[4] = (uint64_t)real;
-    const long address = guest_call(&t->guest, SYS_mmap, a);
+    const long address = guest_map_file(&t->guest, own, a);
     (void)guest_call(&t->guest, SYS_close, (uint64_t[6]){(uint64_t)real});
     return address;
 }
@@ -38,6 +39,9 @@ static long on_mmap(struct thread *t)
     }
     if (!inode_file_of(file) || !S_ISREG(file->inode->mode)) {
         return -ENODEV;
+    }
+    if (file->inode->name && fnmatch("lib[al]san.so*", file->inode->name, 0) == 0) {
+        call_uses(t, "LeakSanitizer");
     }
     const long address = memory_map(t, file->inode, file->flags & O_ACCMODE, a);
     if (address >= 0 && a[3] & MAP_SHARED && is_writable(file)) {
@@ -145,13 +149,12 @@ bool region_at(const struct thread *t, uint64_t address, struct region *region)
     return false;
 }
 
-bool memory_is_shared(const struct thread *a, uint64_t in_a, const struct thread *b, uint64_t in_b)
+uint64_t memory_key(const struct thread *t, uint64_t address)
 {
-    struct region x;
-    struct region y;
-    return in_a % PAGE_SIZE == in_b % PAGE_SIZE && region_at(a, in_a, &x) &&
-           region_at(b, in_b, &y) && x.device == y.device && x.inode == y.inode &&
-           x.offset + (in_a - x.begin) == y.offset + (in_b - y.begin);
+    struct region region;
+    return region_at(t, address, &region) ? sim_mix64(sim_mix64(region.device) + region.inode) +
+                                                region.offset + (address - region.begin)
+                                          : MEMORY_PRIVATE;
 }
 
 bool region_shows(const struct region *region, const struct inode *inode)

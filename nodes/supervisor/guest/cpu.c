@@ -7,6 +7,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "nodes/supervisor/guest/instruction.h"
+#include "sim/base/base.h"
+
 /* ---- The supervisor's own traps ------------------------------------------------------------ */
 
 static volatile sig_atomic_t trapping;
@@ -104,8 +107,33 @@ static void emulate_rdtsc(struct user_regs_struct *registers, struct guest_page 
     registers->rdx = cycles >> 32;
 }
 
-bool guest_emulate(struct guest *guest, struct guest_page *page)
+/* In the form that rdrand.c has given it. */
+static bool emulate_rdrand(struct guest *guest, struct guest_page *page)
 {
+    uint8_t code[32] = {0};
+    unsigned opcode;
+    (void)guest_read(guest, guest->registers.rip, code, 5);
+    const size_t length = instruction_length(code, &opcode);
+    if (opcode != OPCODE_UD1 || code[length - 2] != (uint8_t)OPCODE_UD1 ||
+        code[length - 1] < 0xf0) {
+        return false;
+    }
+    const unsigned rex = length > 3 && code[length - 4] >> 4 == 4 ? code[length - 4] : 0;
+    unsigned long long *target =
+        instruction_register(&guest->registers, (code[length - 1] & 7U) | (rex & 1) << 3);
+    const uint64_t value = sim_mix64(++page->random);
+    *target = rex & 8 ? value : code[0] == 0x66 ? *target ^ (uint16_t)value : (uint32_t)value;
+    guest->registers.eflags |= 1; /* The carry: success. */
+    guest->registers.rip += length;
+    guest->changed = true;
+    return true;
+}
+
+bool guest_emulate(struct guest *guest, struct guest_page *page, const siginfo_t *fault)
+{
+    if (fault->si_signo != SIGSEGV || fault->si_code != SI_KERNEL) {
+        return fault->si_signo == SIGILL && emulate_rdrand(guest, page);
+    }
     struct user_regs_struct *registers = &guest->registers;
     uint8_t code[3] = {0, 0, 0};
     if (!guest_read(guest, registers->rip, code, 2) || code[0] != 0x0f) {

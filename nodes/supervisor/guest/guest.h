@@ -181,13 +181,16 @@ long guest_read_text(const struct guest *guest, uint64_t address, char *text, si
 
 /* ---- cpu.c --------------------------------------------------------------------------------- */
 
-/* If the guest faulted at rdtsc, rdtscp or cpuid, do that instruction and return true. */
-bool guest_emulate(struct guest *guest, struct guest_page *page);
+/* If the guest faulted at rdtsc, cpuid or rdrand, do that instruction and return true. */
+bool guest_emulate(struct guest *guest, struct guest_page *page, const siginfo_t *fault);
 
 /* Trap these instructions in the supervisor as well, until it executes one of them. A switch
  * between two processes with different traps is several times slower. */
 void guest_share_traps(void);
 void guest_unshare_traps(void);
+
+/* rdrand.c: mmap() in the guest. `file` is the supervisor's descriptor of the same file. */
+long guest_map_file(struct guest *guest, int file, const uint64_t arguments[6]);
 
 /* ---- watch.c ------------------------------------------------------------------------------- */
 

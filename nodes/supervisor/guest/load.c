@@ -18,7 +18,8 @@
 /* ---- Segments ----------------------------------------------------------------------------------
  */
 
-static bool map_segment(struct guest *guest, long file, const Elf64_Phdr *segment, uint64_t shift)
+static bool map_segment(struct guest *guest, const struct binary *binary, long file,
+                        const Elf64_Phdr *segment, uint64_t shift)
 {
     static const uint8_t zeros[PAGE_SIZE];
     const int access = (segment->p_flags & PF_R ? PROT_READ : 0) |
@@ -29,10 +30,10 @@ static bool map_segment(struct guest *guest, long file, const Elf64_Phdr *segmen
     const uint64_t file_end = at + segment->p_filesz;
     const uint64_t zeros_at = segment->p_filesz ? guest_page_end(file_end) : begin;
     const uint64_t end = guest_page_end(at + segment->p_memsz);
-    if (segment->p_filesz &&
-        guest_call(guest, SYS_mmap,
-                   (uint64_t[6]){begin, zeros_at - begin, (uint64_t)access, MAP_PRIVATE | MAP_FIXED,
-                                 (uint64_t)file, segment->p_offset - (at - begin)}) < 0) {
+    if (segment->p_filesz && guest_map_file(guest, binary->file,
+                                            (uint64_t[6]){begin, zeros_at - begin, (uint64_t)access,
+                                                          MAP_PRIVATE | MAP_FIXED, (uint64_t)file,
+                                                          segment->p_offset - (at - begin)}) < 0) {
         return false;
     }
     if (segment->p_filesz && segment->p_memsz > segment->p_filesz) {
@@ -51,7 +52,7 @@ static bool map_binary(struct guest *guest, const struct guest_shared *shared,
     bool ok = file >= 0 && *shift + binary->end <= GUEST_STACK_AT;
     for (size_t i = 0; ok && i < binary->header.e_phnum; i++) {
         ok = binary->segments[i].p_type != PT_LOAD ||
-             map_segment(guest, file, &binary->segments[i], *shift);
+             map_segment(guest, binary, file, &binary->segments[i], *shift);
     }
     (void)guest_call(guest, SYS_close, (uint64_t[6]){(uint64_t)file});
     return ok;
@@ -174,6 +175,7 @@ bool guest_load(struct guest *guest, const struct guest_shared *shared,
                      GUEST_STACK_AT - PAGE_SIZE - (loader->end - loader->begin), &loader_shift))) {
         return false;
     }
+    memcpy(&shared->page->random, program->random, sizeof shared->page->random);
     set_entry(&frame, AT_PHDR, shift + binary->segments_at);
     set_entry(&frame, AT_PHNUM, binary->header.e_phnum);
     set_entry(&frame, AT_ENTRY, shift + binary->header.e_entry);

@@ -29,6 +29,7 @@ struct guest_page {
     volatile uint64_t now_ns;      /* CLOCK_MONOTONIC. */
     volatile uint64_t wall_gap_ns; /* CLOCK_REALTIME is so far ahead. */
     volatile int64_t reads_left;   /* Below 0, reading the clock is a system call. */
+    uint64_t random;               /* The state behind rdrand. */
     char path[64];                 /* An argument of a call that the supervisor makes. */
     char scratch[0xf000];          /* Others. */
 };

@@ -4,6 +4,7 @@
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 
+#include "nodes/supervisor/guest/instruction.h"
 #include "sim/base/base.h"
 #include "sim/base/sort.h"
 

@@ -29,14 +29,4 @@ bool spin_find(struct guest *guest, uint32_t steps, struct spin *spin);
 void spin_park(struct guest *guest, struct spin *spin, uint32_t steps);
 bool spin_memory_changed(const struct guest *guest, const struct spin *spin);
 
-/* ---- instruction.c ------------------------------------------------------------------------- */
-
-struct instruction {
-    bool tests_flags;      /* A conditional jump, move or set. */
-    uint64_t addresses[3]; /* Of all memory that it may use; 0: none. */
-    uint32_t size_bytes;   /* At most so many from each. */
-};
-/* The guest's next one. False if stepping would disturb it, as it would a system call. */
-bool instruction_read(const struct guest *guest, struct instruction *instruction);
-
 #endif

@@ -10,22 +10,29 @@ static bool is_public(const struct thread *t)
     return t->wait == WAIT_ENDED || !(t->arguments[1] & FUTEX_PRIVATE_FLAG);
 }
 
-static bool waits_at(const struct thread *t, const struct thread *waker, uint64_t address)
+/* `*key` is that of the address, once it has been needed. */
+static bool waits_at(struct thread *t, const struct thread *waker, uint64_t address, uint64_t *key)
 {
     if (t->process->memory == waker->process->memory) {
         return t->futex == address;
     }
-    return is_public(t) && is_public(waker) && memory_is_shared(t, t->futex, waker, address);
+    if (!is_public(t) || !is_public(waker) || t->futex % PAGE_SIZE != address % PAGE_SIZE) {
+        return false;
+    }
+    t->futex_key = t->futex_key ? t->futex_key : memory_key(t, t->futex);
+    *key = *key || t->futex_key == MEMORY_PRIVATE ? *key : memory_key(waker, address);
+    return t->futex_key != MEMORY_PRIVATE && t->futex_key == *key;
 }
 
 static struct thread *first_waiter(const struct thread *waker, uint64_t address, uint32_t bits)
 {
     const struct machine *m = waker->machine;
     struct thread *first = NULL;
+    uint64_t key = 0;
     for (uint32_t i = 0; i < m->thread_count; i++) {
         struct thread *t = m->threads[i];
         if (t->wait == WAIT_FUTEX && t->futex_bits & bits && (!first || t->order < first->order) &&
-            waits_at(t, waker, address)) {
+            waits_at(t, waker, address, &key)) {
             first = t;
         }
     }
@@ -73,6 +80,7 @@ static long wait_at(struct thread *t, uint64_t expected, uint32_t bits)
     }
     t->restarts = !t->arguments[3];
     t->futex = t->arguments[0];
+    t->futex_key = 0;
     t->futex_bits = bits;
     t->order = ++t->machine->order;
     return call_wait(t, WAIT_FUTEX);
@@ -88,6 +96,7 @@ static long requeue(struct thread *t)
          moved++) {
         if (waiter->process->memory == t->process->memory) {
             waiter->futex = a[4];
+            waiter->futex_key = 0;
         } else { /* The new address means nothing in its memory, and any waiter may wake early. */
             call_finish(waiter, 0);
         }

@@ -219,8 +219,8 @@ static void fork_always(void)
 
 static void unknown_call(void)
 {
-    (void)SHOW(syscall(SYS_chroot, "/data"));
-    (void)SHOW(syscall(SYS_chroot, "/data"));
+    (void)SHOW(syscall(SYS_acct, "/data"));
+    (void)SHOW(syscall(SYS_acct, "/data"));
 }
 
 static const struct probe probes[] = {{"chance", chance},
