@@ -188,6 +188,24 @@ static void udp_sender(void)
     send_numbers(SOCK_DGRAM);
 }
 
+static long calls_ms(int count)
+{
+    const long begin_ms = now_ms(CLOCK_MONOTONIC);
+    for (int i = 0; i < count; i++) {
+        (void)syscall(SYS_getppid);
+    }
+    return now_ms(CLOCK_MONOTONIC) - begin_ms;
+}
+
+static void loading(void)
+{
+    for (int i = 0; i < 2; i++) {
+        (void)calls_ms(9000);
+        (void)close(open("/usr/bin/sort", O_RDONLY));
+        (void)puts(calls_ms(2000) < 6 ? "cheap" : "dear");
+    }
+}
+
 static void spin(void)
 {
     for (volatile int i = 0;; i = i + 1) {
@@ -234,6 +252,7 @@ static const struct probe probes[] = {{"chance", chance},
                                       {"tcp_sender", tcp_sender},
                                       {"udp_receiver", udp_receiver},
                                       {"udp_sender", udp_sender},
+                                      {"loading", loading},
                                       {"spin", spin},
                                       {"spin_with_calls", spin_with_calls},
                                       {"fill_memory", fill_memory},

@@ -163,3 +163,8 @@ Test(net, bad_arguments_harm_only_the_caller)
 {
     cr_expect_str_eq(rig_once(PROBE " socket_noise", 1), ENDED);
 }
+
+Test(net, only_the_first_descriptor_of_a_file_makes_calls_cheap_again)
+{
+    cr_expect_str_eq(rig_once(PROBE " loading", 1), "cheap\ndear\n" ENDED);
+}
