@@ -371,7 +371,8 @@ def test_replay_names_a_changed_import_whose_writes_change_the_hash():
     Path("outside").write_text("1")
     Path("main.py").write_text(
         f"import socket, time, parts.value\nopen({os.path.abspath('outside')!r}).read()\n"
-        "open('f', 'w').write(parts.value.TEXT)\nlistener = socket.create_server(('', 1))\ntime.sleep(1000)\n")
+        "open('f', 'w').write(parts.value.TEXT)\n"
+        "listener = socket.create_server(('', 1))\ntime.sleep(1000)\n")
     run(scenario({"command": "/usr/bin/python3 -BS {product}/main.py"}, faults=POWER_CUT), "--out", "r.db")
     Path("parts/value.py").write_text("TEXT = 'b'\n")
     Path("outside").write_text("2")

@@ -163,7 +163,8 @@ static void reload(struct disk *disk, struct inode *inode)
     for (uint64_t at = 0; (page = page_next(inode, &at)) && at < inode->durable_bytes;
          at += DISK_PAGE) {
         const size_t size_bytes = sim_min(DISK_PAGE, inode->durable_bytes - at);
-        stale += memcmp(page_or_zeros(page->cached), page_or_zeros(page->durable), size_bytes) != 0;
+        stale += at < inode->size_bytes &&
+                 memcmp(page_or_zeros(page->cached), page_or_zeros(page->durable), size_bytes) != 0;
         page_reload(inode, page);
         page_set_space(inode, page, page->durable ? size_bytes : page->space_bytes);
     }
