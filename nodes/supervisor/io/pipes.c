@@ -154,7 +154,8 @@ static void close_pipe(struct machine *m, struct file *file)
         *find_named(m, file->inode) = pipe->next;
     }
     struct pipe_end **link = &pipe->ends;
-    while (&(*link)->file != file) {
+    while (*link != (struct pipe_end *)file) {
+        assert(*link);
         link = &(*link)->next;
     }
     *link = (*link)->next;

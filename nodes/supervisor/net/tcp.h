@@ -35,6 +35,7 @@ struct early {
 
 enum tcp_timer { TIMER_NONE, TIMER_RESEND, TIMER_WINDOW, TIMER_CORK, TIMER_KEEP_ALIVE, TIMER_END };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): ordered by topic. */
 struct connection {
     uint32_t node; /* Of the peer. */
     uint32_t mss_bytes;

@@ -128,6 +128,7 @@ static uint64_t batch_bytes(const struct socket *s, uint64_t size_bytes)
 {
     const struct connection *c = s->tcp;
     struct sim_env *env = s->network->env;
+    assert(c->mss_bytes > 0);
     if (size_bytes <= c->mss_bytes || !tcp_path(s).is_clear) {
         return sim_min(size_bytes, c->mss_bytes);
     }
