@@ -208,7 +208,7 @@ long disk_truncate(struct disk *disk, struct inode *inode, uint64_t size_bytes)
     }
     pages_clear(inode, cleared, false);
     inode->size_bytes = size_bytes;
-    inode->was_emptied |= size_bytes == 0 && inode->durable_bytes > 0;
+    inode->was_emptied |= size_bytes == 0;
     note_write(disk, inode);
     return 0;
 }

@@ -7,8 +7,7 @@
  * 2. The journal commits after 5 s, and at each sync that needs it.
  * 3. Written bytes wait for a sync of their file, or for up to 30 s. Only then does it grow.
  * 4. If a file replaces another by a rename, or is closed after a truncation to nothing, its bytes
- *    are durable with the next commit (auto_da_alloc). Unlike in ext4, the truncation counts only
- *    if the file had durable bytes.
+ *    are durable with the next commit (auto_da_alloc).
  * 5. A power cut leaves each sector of 512 bytes as it was at some time since its last sync. Of the
  *    bytes that extend a file, it leaves a prefix.
  * 6. A failed sync forgets its pages. No later sync covers them, and they may be evicted.

@@ -77,6 +77,7 @@ Test(files, names_change_atomically_and_become_durable_with_their_folder)
     rig_plan(&stage, 1);
     cr_expect_str_eq(after_power_cut("echo A >a; sync; mv a b"), "a=A\n");
     cr_expect_str_eq(after_power_cut("echo A >a; sync; mv a b; sync ."), "b=A\n");
+    cr_expect_str_eq(after_power_cut("echo A >a; echo B >a; sync ."), "a=B\n");
     cr_expect_str_eq(after_power_cut("echo A >a; sync; rm a"), "a=A\n");
     cr_expect_str_eq(after_power_cut("echo A >a; sync; echo new >b; mv b a; sync ."), "a=new\n");
     cr_expect_str_eq(after_power_cut("echo A >a; sync; mv a b; echo new >a; sync a"),
