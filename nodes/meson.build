@@ -31,6 +31,7 @@ foreach folder : [
   'incidents',
   'process',
   'server',
+  'service',
 ]
   subdir(folder)
 endforeach

@@ -4,6 +4,7 @@ sim_sources = files(
   'base/base.c',
   'base/dist.c',
   'base/fixed.c',
+  'base/gist.c',
   'base/histogram.c',
   'base/queue.c',
   'base/rng.c',
@@ -162,6 +163,7 @@ sim_sources = files(
   'world/limit.c',
   'world/node.c',
   'world/program.c',
+  'world/tests.c',
   'world/product.c',
   'world/world.c',
 )

@@ -8,8 +8,9 @@
 
 const struct server_product *server_product_of(const struct sim_node_kind *kind)
 {
-    return kind->product == server_kind.product ? NULL
-                                                : (const struct server_product *)kind->product;
+    return kind->event != server_kind.event || kind->product == server_kind.product
+               ? NULL
+               : (const struct server_product *)kind->product;
 }
 
 static bool compile(regex_t *compiled, const char *pattern, char *problem, size_t size_bytes)

@@ -264,18 +264,11 @@ static void note_disk_errors(struct server *server, const struct sim_env *env, u
     server->event_ns = now_ns;
 }
 
-/* SIGILL, SIGBUS, SIGFPE or SIGSEGV, also as a shell reports them. No program means to end so. */
-static bool is_trap(int status)
-{
-    const int signal = status & 0x7f ? status & 0x7f : (status >> 8) - 128;
-    return signal == 4 || signal == 7 || signal == 8 || signal == 11;
-}
-
 static void server_ended(struct server *server, struct sim_env *env, const char *how, int status)
 {
     const char *line = server->terminating ? "" : server_telling_line(server, env);
     const bool excused =
-        !is_trap(status) &&
+        !machine_is_trap(status) &&
         (server->terminating || (sim_monotonic_ns(env) < server->excused_ns && !server->hit_bug));
     char text[sizeof server->crash];
     (void)snprintf(text, sizeof text, "the server %s%s%s", how, colon_before(line), line);

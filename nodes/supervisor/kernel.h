@@ -75,7 +75,7 @@ struct program {
     char last_lines[LAST_LINES][240];
     uint64_t line_count;
     int process_id;
-    struct file *input;    /* The writing end of its stdin. */
+    struct file *input;    /* The writing end of its stdin; NULL: its number is free. */
     struct bytes lines[2]; /* The unfinished lines of stdout and stderr. */
     int listener;          /* As in struct guest. */
 };
@@ -89,6 +89,12 @@ struct machine {
     struct guest_shared shared;
     uint32_t cpus;
     uint64_t memory_bytes;
+    const char *hostname;
+    uint32_t computing_s;
+    bool is_unattended;
+    bool listens;
+    uint64_t booted_ns; /* In the run's time. */
+    char lacked[200];
     uint32_t timer;
     struct program *programs;
     uint32_t program_count;
@@ -189,6 +195,10 @@ long call_wait_for(struct thread *t, struct file *file, uint32_t events, int fla
 /* tasks/exec.c: load a program into the first thread of a new process. Returns 0 or -errno. */
 long exec_first(struct thread *t, const char *path);
 
+/* machine_files.c: what a boot does to the disk. `open_folders` is as in struct machine_options. */
+void machine_files_boot(struct machine *m, bool is_new, const char *open_folders);
+struct inode *machine_inode_at(struct machine *m, const char *path);
+
 /* ---- output.c ------------------------------------------------------------------------------ */
 
 void bytes_append(struct bytes *bytes, const void *data, size_t size_bytes);
@@ -204,7 +214,9 @@ void notice_stop(struct machine *m, enum machine_notice_kind kind, uint32_t prog
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
 #define notice_failure(m, ...) notice_stop(m, MACHINE_FAILED, __VA_ARGS__)
 #define notice_limit(m, ...) notice_stop(m, MACHINE_LIMIT, __VA_ARGS__)
-struct file *input_new(struct machine *m); /* For `read_input`. */
+/* For machine_lacked(). A `host` of NULL stands for a terminal. */
+void notice_lack(struct machine *m, const char *host);
+struct file *input_new(struct machine *m); /* For `read_input`; without that, it is empty. */
 void output_note_last_lines(struct machine *m, uint32_t program);
 struct file *output_new(struct machine *m, uint32_t program, uint32_t stream);
 void output_flush(struct machine *m, uint32_t program); /* Report unfinished lines. */

@@ -20,67 +20,6 @@ void machine_address(uint32_t node, char address[MACHINE_ADDRESS_BYTES])
     network_address_text(node, address);
 }
 
-/* ---- Files --------------------------------------------------------------------------------- */
-
-static struct inode *inode_at(struct machine *m, const char *path)
-{
-    struct place place;
-    return disk_walk(m->disk, m->disk->root, path, true, &place) == 0 ? place.inode : NULL;
-}
-
-static void mount(struct machine *m, const char *path, const char *real_path, bool is_open)
-{
-    const struct inode *old = inode_at(m, path);
-    if (old && old->real && strcmp(old->real, real_path) == 0 && old->is_open == is_open) {
-        return;
-    }
-    struct inode *inode = disk_real_inode(m->disk, real_path, true);
-    if (!inode) {
-        notice_failure(m, 0, "needs %s, which does not exist", real_path);
-        return;
-    }
-    inode->is_open = is_open;
-    inode->is_mounted = true;
-    inode->accessed = inode->modified = inode->changed = inode->born = (struct timespec){0};
-    disk_place(m->disk, path, inode);
-}
-
-void machine_mount(struct machine *machine, const char *path, const char *real_path)
-{
-    mount(machine, path, real_path, false);
-}
-
-static void open_folders(struct machine *m, const char *folders)
-{
-    while (folders && *folders) {
-        const size_t length = strcspn(folders, ":");
-        char given[PATH_MAX];
-        char path[PATH_MAX];
-        (void)snprintf(given, sizeof given, "%.*s", (int)length, folders);
-        const char *real = realpath(given, path) ? path : given;
-        if (length > 0) {
-            mount(m, real, real, true);
-        }
-        folders += length + (folders[length] == ':');
-    }
-}
-
-static void give_to_user(const struct machine *m, struct inode *inode)
-{
-    inode->user = m->tasks.user.id;
-    inode->group = m->tasks.user.group;
-}
-
-void machine_install(struct machine *machine, const char *path, const char *text)
-{
-    const struct inode *old = inode_at(machine, path);
-    if (!old || (old->real && S_ISREG(old->mode))) {
-        struct inode *inode = disk_text_inode(machine->disk, text, strlen(text));
-        give_to_user(machine, inode);
-        disk_place(machine->disk, path, inode);
-    }
-}
-
 /* ---- Life ---------------------------------------------------------------------------------- */
 
 struct machine *machine_boot(struct sim_env *env, const struct machine_options *options)
@@ -95,6 +34,10 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     m->read_input = options->read_input;
     m->write_output = options->write_output;
     m->cpus = options->cpus;
+    m->hostname = options->hostname ? options->hostname : sim_node_name(env, sim_self(env));
+    m->computing_s = options->computing_s;
+    m->is_unattended = options->is_unattended;
+    m->booted_ns = sim_outside_now_ns(env);
     m->memory_bytes = options->memory_bytes;
     m->timer = sim_timers(env, 1);
     m->buffer = disk_alloc(TRANSFER_BYTES);
@@ -109,11 +52,8 @@ struct machine *machine_boot(struct sim_env *env, const struct machine_options *
     }
     scheduler_set_clocks(m);
     tasks_boot(m, options->user);
-    if (is_new) {
-        give_to_user(m, m->disk->mounts[MOUNT_DATA]);
-    }
-    proc_install(m);
-    open_folders(m, options->open_folders);
+    proc_install(m, options->hosts);
+    machine_files_boot(m, is_new, options->open_folders);
     return m;
 }
 
@@ -142,12 +82,8 @@ void machine_stop(struct machine *machine)
         link = &(*link)->next;
     }
     *link = m->next;
-    for (struct program *program = m->programs; program < m->programs + m->program_count;
-         program++) {
-        file_release(m, program->input);
-        (void)close(program->listener);
-        free(program->lines[0].data);
-        free(program->lines[1].data);
+    for (uint32_t i = 0; i < m->program_count; i++) {
+        machine_release(m, i);
     }
     while (notice_take(m, &(struct machine_notice){.program = 0})) {
     }
@@ -165,12 +101,20 @@ void machine_stop(struct machine *machine)
 
 /* ---- Programs ------------------------------------------------------------------------------ */
 
+/* Does the command begin with a word that only the shell knows? */
+static bool is_built_in(const char *command)
+{
+    char word[16];
+    (void)snprintf(word, sizeof word, " %.*s ",
+                   (int)sim_min(strcspn(command, " "), sizeof word - 3), command);
+    return strstr(" ! . : cd command eval exec exit export kill read set type wait ", word);
+}
+
 static bool launch(struct machine *m, struct guest *guest, const char *command,
                    const char *const *environment)
 {
     const bool is_plain = !strpbrk(command, ";&|()`\n") &&
-                          !memchr(command, '=', strcspn(command, " ")) &&
-                          strncmp(command, "exec ", 5) != 0;
+                          !memchr(command, '=', strcspn(command, " ")) && !is_built_in(command);
     struct bytes line = {0};
     bytes_append(&line, "exec ", is_plain ? 5 : 0);
     bytes_append(&line, command, strlen(command));
@@ -190,11 +134,21 @@ static bool launch(struct machine *m, struct guest *guest, const char *command,
     return ok;
 }
 
+static uint32_t free_number(const struct machine *m)
+{
+    uint32_t number = 0;
+    while (number < m->program_count && m->programs[number].input) {
+        number++;
+    }
+    return number;
+}
+
 uint32_t machine_start(struct machine *machine, const char *command, const char *folder,
                        const char *const *environment)
 {
     struct machine *m = machine;
-    const uint32_t number = m->program_count++;
+    const uint32_t number = free_number(m);
+    m->program_count += number == m->program_count;
     struct file *input[2];
     struct guest guest;
     pipe_new(m, input, 0);
@@ -202,7 +156,7 @@ uint32_t machine_start(struct machine *machine, const char *command, const char 
     input[1]->references++;
     m->programs = disk_resize(m->programs, m->program_count * sizeof *m->programs);
     m->programs[number] = (struct program){.input = input[1], .listener = -1};
-    if (!inode_at(m, folder)) { /* It lies in one of the folders that are hidden. */
+    if (!machine_inode_at(m, folder)) { /* It lies in one of the folders that are hidden. */
         machine_mount(m, folder, folder);
     }
     if (!m->failed && launch(m, &guest, command, environment)) {
@@ -210,9 +164,10 @@ uint32_t machine_start(struct machine *machine, const char *command, const char 
         struct thread *t = thread_new(m, process, &guest);
         m->programs[number].process_id = process->group = process->id;
         m->programs[number].listener = guest.listener;
-        process->folder = inode_at(m, folder);
+        process->folder = machine_inode_at(m, folder);
         process->umask = 022;
-        descriptor_set(m, process, 0, m->read_input ? input_new(m) : input[0], false);
+        descriptor_set(m, process, 0, m->read_input || m->is_unattended ? input_new(m) : input[0],
+                       false);
         descriptor_set(m, process, 1, output_new(m, number, 0), false);
         descriptor_set(m, process, 2, output_new(m, number, 1), false);
         scheduler_set_clocks(m);
@@ -248,6 +203,38 @@ void machine_signal(struct machine *machine, uint32_t program, int signal)
     }
 }
 
+bool machine_is_alive(const struct machine *machine, uint32_t program)
+{
+    const struct process *process = machine->processes;
+    while (process && !(process->first && process->program == program)) {
+        process = process->next;
+    }
+    return process != NULL;
+}
+
+void machine_kill(struct machine *machine, uint32_t program)
+{
+    for (struct process *process = machine->processes; process; process = process->next) {
+        if (process->first && process->program == program) {
+            process_end(machine, process, SIGKILL);
+            sim_timer_set(machine->env, machine->timer, 1); /* Others may wait for its files. */
+        }
+    }
+}
+
+void machine_release(struct machine *machine, uint32_t program)
+{
+    struct program *p = &machine->programs[program];
+    if (p->input) {
+        machine_kill(machine, program);
+        file_release(machine, p->input);
+        (void)close(p->listener);
+    }
+    free(p->lines[0].data);
+    free(p->lines[1].data);
+    *p = (struct program){.listener = -1};
+}
+
 /* ---- Events -------------------------------------------------------------------------------- */
 
 void machine_run(struct machine *machine)
@@ -274,6 +261,20 @@ bool machine_event(struct machine *machine, const struct sim_event *event)
 bool machine_next(struct machine *machine, struct machine_notice *notice)
 {
     return notice_take(machine, notice);
+}
+
+const char *machine_lacked(const struct machine *machine)
+{
+    return machine->lacked;
+}
+
+bool machine_has_settled(const struct sim_env *env, uint64_t age_ns)
+{
+    const struct machine *m = machines;
+    while (m && m->env != env) {
+        m = m->next;
+    }
+    return !m || m->listens || sim_outside_now_ns(env) - m->booted_ns >= age_ns;
 }
 
 bool machine_is_idle(const struct machine *machine)

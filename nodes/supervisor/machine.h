@@ -36,6 +36,10 @@ struct machine_options {
     long (*read_input)(void *data, size_t size_bytes);
     long (*write_output)(int file, const void *data, size_t size_bytes);
     const char *user; /* Of all programs: "USER[:GROUP]", by name or number. NULL or "": 1000. */
+    const char *hostname; /* Must outlive the machine. NULL: the node's name. */
+    const char *hosts; /* The lines of /etc/hosts that name nodes. NULL: each has its own name. */
+    uint32_t computing_s; /* The cpu time after which a loop counts as endless; 0: the default. */
+    bool is_unattended;   /* Standard input is empty, and standard output is a log. */
 };
 
 /* Call at SIM_EVENT_BOOT. The disk is as the last crash, kill or wipe left it. The machine keeps
@@ -58,6 +62,14 @@ void machine_watch_files(machine_file_fn watch, void *context);
  * durable at once, as if an administrator had installed it long ago. */
 void machine_install(struct machine *machine, const char *path, const char *text);
 
+/* Create a folder for the machine's user, unless the path exists. */
+void machine_make_folder(struct machine *machine, const char *path);
+
+/* Visit each file whose name matches a pattern, and that was written since a time of the run. */
+typedef void (*machine_content_fn)(void *context, const char *data, size_t size_bytes);
+void machine_visit_written(struct machine *machine, const char *pattern, uint64_t since_ns,
+                           machine_content_fn visit, void *context);
+
 /* Start `command` with /bin/sh in `folder`, and return the program's number, from 0. `environment`
  * is NULL-terminated. A command without shell operators replaces the shell. */
 uint32_t machine_start(struct machine *machine, const char *command, const char *folder,
@@ -68,6 +80,20 @@ void machine_input(struct machine *machine, uint32_t program, const void *data, 
 
 /* Send a signal to a program's first process. */
 void machine_signal(struct machine *machine, uint32_t program, int signal);
+
+/* Does any process of the program run? */
+bool machine_is_alive(const struct machine *machine, uint32_t program);
+/* Kill all of them. */
+void machine_kill(struct machine *machine, uint32_t program);
+/* The same, and give the program's number to one that starts after all notices have been taken. */
+void machine_release(struct machine *machine, uint32_t program);
+
+/* The first thing that a program sought outside of the simulation, such as "waited for input from a
+ * terminal"; "" if there is none. */
+const char *machine_lacked(const struct machine *machine);
+
+/* Does the machine of any node listen, or is it `age_ns` old? True for a node without one. */
+bool machine_has_settled(const struct sim_env *env, uint64_t age_ns);
 
 /* Run threads until all wait or a short slice of virtual time is spent. A timer continues. */
 void machine_run(struct machine *machine);

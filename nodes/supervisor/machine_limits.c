@@ -6,11 +6,12 @@
 #define SLOWDOWN_MAX 100          /* Cpu time for each unit of virtual time, in the long term. */
 #define OPENING_NS (100 * SIM_MS) /* Cpu time for each new file, socket or process. */
 
-uint64_t limits_computing_ns(void)
+uint64_t limits_computing_ns(const struct machine *m)
 {
     const char *given = getenv("FALLACY_CPU_LIMIT");
     const uint64_t seconds = given ? strtoull(given, NULL, 10) : 0;
-    return (seconds ? sim_min(seconds, UINT32_MAX) : COMPUTING_S_MAX) * SIM_S;
+    return (seconds ? sim_min(seconds, UINT32_MAX) : sim_max(m->computing_s, COMPUTING_S_MAX)) *
+           SIM_S;
 }
 
 static void check_memory(struct machine *m, uint32_t program)
@@ -51,12 +52,12 @@ static void check_pace(struct machine *m, const struct thread *t)
     m->pace.excess_ns -= sim_min(m->pace.excess_ns, allowed_ns);
     m->pace.cpu_ns = cpu_ns;
     m->pace.now_ns = now_ns(m);
-    if (m->pace.excess_ns > limits_computing_ns()) {
+    if (m->pace.excess_ns > limits_computing_ns(m)) {
         notice_limit(m, t->process->program,
                      "ran for %" PRIu64
                      " s without waiting, while virtual time almost stopped. Thread %d (%s) is in "
                      "an endless loop, or needs more cpu seconds than FALLACY_CPU_LIMIT allows",
-                     limits_computing_ns() / SIM_S, t->id, t->name);
+                     limits_computing_ns(m) / SIM_S, t->id, t->name);
     }
 }
 

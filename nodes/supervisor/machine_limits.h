@@ -7,6 +7,6 @@
 /* Fails the machine if it exceeds a limit, and blames `t`, which runs or has just run. */
 void limits_check(const struct thread *t);
 /* The real cpu time by which a machine may fall behind. */
-uint64_t limits_computing_ns(void);
+uint64_t limits_computing_ns(const struct machine *m);
 
 #endif

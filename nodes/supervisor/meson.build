@@ -21,6 +21,7 @@ if supervises
     'guest/spin.c',
     'guest/watch.c',
     'machine.c',
+    'machine_files.c',
     'machine_limits.c',
     'output.c',
     'reports.c',
@@ -36,7 +37,7 @@ else
   supervisor_sources = files('unavailable.c')
 endif
 if not get_option('core_only')
-  supervisor_lib = static_library('supervisor', supervisor_sources, 'support.c', dependencies: sim_dep,
-    gnu_symbol_visibility: 'hidden', include_directories: root_inc)
+  supervisor_lib = static_library('supervisor', supervisor_sources, 'secrets.c', 'support.c',
+    dependencies: sim_dep, gnu_symbol_visibility: 'hidden', include_directories: root_inc)
   nodes_libraries += [declare_dependency(link_with: supervisor_lib)]
 endif

@@ -26,4 +26,18 @@ struct machine_notice {
     const char *text; /* Valid until the next call with this machine. */
 };
 
+/* The signal that has ended a program, also as a shell reports it; 0: none. */
+static inline int machine_signal_of(int status)
+{
+    const int reported = (status >> 8) - 128;
+    return status & 0x7f ? status & 0x7f : reported > 0 && reported < 32 ? reported : 0;
+}
+
+/* SIGILL, SIGBUS, SIGFPE or SIGSEGV. No program means to end so. */
+static inline bool machine_is_trap(int status)
+{
+    const int signal = machine_signal_of(status);
+    return signal == 4 || signal == 7 || signal == 8 || signal == 11;
+}
+
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 
+#include "nodes/supervisor/secrets.h"
 #include "sim/world/program.h"
 
 #define PRINTED_MIB_MAX 256 /* From one boot on. */
@@ -43,6 +44,7 @@ void notice_add(struct machine *m, enum machine_notice_kind kind, uint32_t progr
     queued->notice = (struct machine_notice){kind, program, status, queued->text};
     *(m->notices ? &m->last_notice->next : &m->notices) = queued;
     m->last_notice = queued;
+    m->listens |= kind == MACHINE_LISTENS;
 }
 
 bool notice_take(struct machine *m, struct machine_notice *notice)
@@ -70,6 +72,20 @@ void notice_stop(struct machine *m, enum machine_notice_kind kind, uint32_t prog
     m->failed = true;
 }
 
+void notice_lack(struct machine *m, const char *host)
+{
+    char masked[100];
+    if (!m->lacked[0] && host) {
+        (void)snprintf(
+            m->lacked, sizeof m->lacked,
+            "tried to reach %s, which is no service on its networks (a simulation has no internet)",
+            secrets_mask_into(masked, sizeof masked, host));
+    } else if (!m->lacked[0]) {
+        (void)snprintf(m->lacked, sizeof m->lacked,
+                       "waited for input from a terminal, which a simulation does not have");
+    }
+}
+
 struct output {
     struct file file;
     uint32_t program;
@@ -81,12 +97,14 @@ static void end_line(struct machine *m, uint32_t program, uint32_t stream)
     struct program *p = &m->programs[program];
     const char *line = (const char *)p->lines[stream].data;
     notice_add(m, stream ? MACHINE_LOG : MACHINE_OUTPUT, program, 0, line);
+    char masked[LOG_LINE_BYTES];
+    line = m->is_unattended ? secrets_mask_into(masked, sizeof masked, line) : line;
     if (report_read(&p->reports, line)) {
         notice_add(m, MACHINE_REPORT, program, 0, p->reports.summary);
     }
     if (line[0]) {
-        (void)snprintf(p->last_lines[p->line_count++ % LAST_LINES], sizeof *p->last_lines, "%s",
-                       line);
+        (void)snprintf(p->last_lines[p->line_count++ % LAST_LINES], sizeof *p->last_lines, "%.*s",
+                       (int)sizeof *p->last_lines - 1, line);
     }
     p->lines[stream].end = 0;
     m->busy_lines++;
@@ -104,8 +122,10 @@ void output_note_last_lines(struct machine *m, uint32_t program)
 
 void output_flush(struct machine *m, uint32_t program)
 {
-    if (m->programs[program].lines[1].end > 0) {
-        end_line(m, program, 1);
+    for (uint32_t stream = !m->is_unattended; stream < 2; stream++) {
+        if (m->programs[program].lines[stream].end > 0) {
+            end_line(m, program, stream);
+        }
     }
 }
 
@@ -174,6 +194,10 @@ struct file *output_new(struct machine *m, uint32_t program, uint32_t stream)
 static long read_input(struct thread *t, struct file *file, struct transfer *transfer)
 {
     struct machine *m = t->machine;
+    if (!m->read_input) {
+        notice_lack(m, NULL);
+        return 0;
+    }
     const long count = m->read_input(m->buffer, sim_min(transfer->size_bytes, TRANSFER_BYTES));
     return count ? transfer_give(t, transfer, m->buffer, (size_t)count) : 0;
 }

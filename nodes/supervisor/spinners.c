@@ -32,7 +32,7 @@ static bool must_preempt(struct thread *t, uint32_t look)
     const uint64_t cpu_ns = guest_cpu_ns(&t->guest);
     m->spinning.cpu_ns = look == 1 ? cpu_ns : m->spinning.cpu_ns;
     if ((t->process->thread_count == 1 && !m->alarms) ||
-        (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns() / 2)) {
+        (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 2)) {
         return false;
     }
     m->spinning.preempts = true;

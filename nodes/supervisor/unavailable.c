@@ -110,3 +110,35 @@ const char *machine_debug(const char *node)
 void machine_watch_files(machine_file_fn watch, void *context)
 {
 }
+
+void machine_make_folder(struct machine *machine, const char *path)
+{
+}
+
+void machine_visit_written(struct machine *machine, const char *pattern, uint64_t since_ns,
+                           machine_content_fn visit, void *context)
+{
+}
+
+bool machine_is_alive(const struct machine *machine, uint32_t program)
+{
+    return false;
+}
+
+void machine_kill(struct machine *machine, uint32_t program)
+{
+}
+
+void machine_release(struct machine *machine, uint32_t program)
+{
+}
+
+const char *machine_lacked(const struct machine *machine)
+{
+    return "";
+}
+
+bool machine_has_settled(const struct sim_env *env, uint64_t age_ns)
+{
+    return true;
+}

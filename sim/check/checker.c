@@ -347,8 +347,8 @@ uint64_t sim_checker_now_ns(const struct sim_checker *checker)
 
 uint64_t sim_checker_end_ns(const struct sim_checker *checker)
 {
-    const struct sim_plan *plan = checker->checks->world->plan;
-    return sim_add_sat(plan->duration_ns, plan->settle_ns);
+    const struct sim_world *world = checker->checks->world;
+    return sim_add_sat(world->demand_ns, world->plan->settle_ns);
 }
 
 bool sim_checker_had_time(const struct sim_checker *checker, uint32_t node, uint32_t function)

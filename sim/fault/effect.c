@@ -5,7 +5,7 @@
 
 /* ---- Down and paused --------------------------------------------------------------------- */
 
-static bool keeps_down(uint32_t kind)
+bool sim_fault_keeps_down(uint32_t kind)
 {
     return kind == SIM_FAULT_CRASH || kind == SIM_FAULT_WIPE || kind == SIM_FAULT_KILL;
 }
@@ -15,7 +15,8 @@ static bool held_by_another(const struct sim_world *world, uint32_t node, uint32
 {
     for (const struct sim_activation *a = sim_schedule_of(world)->first; a; a = a->next) {
         const uint32_t kind = sim_activation_fault(world, a)->kind;
-        if ((pause ? kind == SIM_FAULT_PAUSE : keeps_down(kind)) && a->notes[node] == note) {
+        if ((pause ? kind == SIM_FAULT_PAUSE : sim_fault_keeps_down(kind)) &&
+            a->notes[node] == note) {
             sim_fault_note(world, a->fault, SIM_STRUCK);
             return true;
         }
@@ -312,10 +313,10 @@ static bool reset(struct sim_world *world, uint32_t from, uint32_t to)
 static void disconnect(struct sim_world *world, uint32_t fault, uint32_t node)
 {
     for (uint32_t peer = 0; peer < world->node_count; peer++) {
-const bool here = sim_stack_disconnect(&world->nodes[node], peer);
-if (sim_stack_disconnect(&world->nodes[peer], node) || here) {
-sim_fault_note(world, fault, SIM_STRUCK);
-}
+        const bool here = sim_stack_disconnect(&world->nodes[node], peer);
+        if (sim_stack_disconnect(&world->nodes[peer], node) || here) {
+            sim_fault_note(world, fault, SIM_STRUCK);
+        }
         if (reset(world, node, peer) || reset(world, peer, node)) {
             sim_fault_note(world, fault, SIM_STRUCK);
             sim_net_close(world, node, peer);

@@ -11,6 +11,7 @@
  * Every begin draws from a random stream of its own, derived from (seed, fault, number of this
  * begin). So no fault changes the draws of another, however often it repeats. */
 #include "sim/fault/fault_internal.h"
+#include "sim/world/tests.h"
 
 static void arm(struct sim_world *world, uint32_t fault, uint64_t time_ns)
 {
@@ -26,6 +27,24 @@ static void draw_time(struct sim_world *world, uint32_t fault)
         sim_rng_derive_hashed(&rng, world->seed, sim_mix64(sim_hash_name("fault time/") ^ fault));
         f->at_ns += sim_rng_between(&rng, 0, f->spread_ns);
         f->spread_ns = 0;
+    }
+}
+
+void sim_faults_arm(struct sim_world *world)
+{
+    sim_schedule_of(world)->is_armed = true;
+    world->faults_origin_ns = world->now_ns;
+    for (uint32_t i = 0; i < world->fault_count; i++) {
+        const struct sim_fault *f = &world->faults[i];
+        if (f->tie.present && f->at_ns == 0 && !f->when.present) {
+            sim_tied_wait(world, i); /* An event would come after the first boots. */
+        } else {
+            arm(world, i, world->now_ns + f->at_ns);
+        }
+    }
+    if (sim_plan_test(world->plan)) {
+        sim_world_push(world, world->now_ns + world->plan->duration_ns, SIM_PEND_FAULT, 0,
+                       SIM_FAULT_EVENT_OVER, 0);
     }
 }
 
@@ -52,13 +71,9 @@ enum sim_status sim_faults_init(struct sim_world *world)
         return SIM_ENOMEM;
     }
     world->fault_runs = (struct sim_fault_run *)(void *)(schedule + 1);
-    for (uint32_t i = 0; i < world->fault_count; i++) {
-        const struct sim_fault *f = &world->faults[i];
-        if (f->tie.present && f->at_ns == 0 && !f->when.present) {
-            sim_tied_wait(world, i); /* An event would come after the first boots. */
-        } else {
-            arm(world, i, f->at_ns);
-        }
+    const struct sim_product *test = sim_plan_test(plan);
+    if (!test || !test->begins_faults) {
+        sim_faults_arm(world);
     }
     return world->out_of_memory ? SIM_ENOMEM : SIM_OK;
 }
@@ -164,16 +179,27 @@ static uint32_t resolve_targets(const struct sim_world *world, struct sim_activa
         world, targets, f->kind == SIM_FAULT_JOIN ? SIM_ABSENT : SIM_PRESENT, rng, a->targets);
 }
 
+static bool is_spared(const struct sim_env *env, uint32_t kind)
+{
+    if (!env->kind) {
+        return !(sim_fault_infos[kind].flags & SIM_FAULT_OF_CLIENTS);
+    }
+    const struct sim_product *product = env->kind->product;
+    return product && product->is_test &&
+           (kind == SIM_FAULT_LEAVE || (sim_fault_keeps_down(kind) && !product->is_killable));
+}
+
 /* Resolve the fault's targets and peers now; false if there are none. */
 static bool resolve(struct sim_world *world, struct sim_activation *a, struct sim_rng *rng)
 {
     const struct sim_fault *f = sim_activation_fault(world, a);
     const bool command = f->kind == SIM_FAULT_COMMAND;
     uint32_t count = resolve_targets(world, a, rng);
-    for (uint32_t id = world->server_count;
-         !(sim_fault_infos[f->kind].flags & SIM_FAULT_OF_CLIENTS) && id < world->node_count; id++) {
-        count -= sim_set_has(a->targets, id);
-        sim_set_remove(a->targets, id);
+    for (uint32_t id = 0; id < world->node_count; id++) {
+        if (sim_set_has(a->targets, id) && is_spared(&world->nodes[id], f->kind)) {
+            count--;
+            sim_set_remove(a->targets, id);
+        }
     }
     a->everybody = f->peers.count == 0;
     /* A server can be removed from its group after it has left. */
@@ -337,6 +363,11 @@ void sim_faults_event(struct sim_world *world, const struct sim_pending *event)
     const uint32_t fault = event->target;
     struct sim_fault_run *run = &world->fault_runs[fault];
     if (schedule->settled) {
+        return;
+    }
+    if (event->data == SIM_FAULT_EVENT_OVER) {
+        sim_faults_settle(world);
+        sim_faults_heal_all(world);
         return;
     }
     if (event->data == SIM_FAULT_EVENT_SCALE) {

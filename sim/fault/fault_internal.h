@@ -75,7 +75,12 @@ struct sim_activation {
 };
 
 /* What a pending event of a fault does. */
-enum sim_fault_event { SIM_FAULT_EVENT_END, SIM_FAULT_EVENT_BEGIN, SIM_FAULT_EVENT_SCALE };
+enum sim_fault_event {
+    SIM_FAULT_EVENT_END,
+    SIM_FAULT_EVENT_BEGIN,
+    SIM_FAULT_EVENT_SCALE,
+    SIM_FAULT_EVENT_OVER, /* Of all faults, while tests go on. */
+};
 
 /* Whether scaling added or removed the node; SIM_SCALED_NOT: the plan decides whether it is
  * present. */
@@ -104,7 +109,8 @@ struct sim_schedule {
     uint64_t orders;                       /* To scale a group, so far. */
     uint32_t armed_count;                  /* 0: facts need no look. */
     const struct sim_activation *recorded; /* Its begin or end is being recorded. */
-    bool settled;                          /* The second phase: nothing begins or ends any more. */
+    bool is_armed;
+    bool settled;              /* The second phase: nothing begins or ends any more. */
     struct sim_set healed;     /* In the second phase: the chosen nodes and all clients. */
     struct sim_message **held; /* In order of arrival. */
     size_t held_count;
@@ -139,6 +145,7 @@ static inline bool sim_is_healed(const struct sim_world *world, uint32_t node)
 
 /* ---- fault.c ----------------------------------------------------------------------------- */
 
+void sim_faults_arm(struct sim_world *world); /* Their times count from now. */
 void sim_fault_begin(struct sim_world *world, uint32_t fault);
 /* Does this activation change the link between two nodes? */
 bool sim_activation_touches(const struct sim_world *world, const struct sim_activation *a,
@@ -182,6 +189,7 @@ void sim_shuffle(struct sim_rng *rng, uint32_t *values, uint32_t count);
 
 /* ---- effect.c ---------------------------------------------------------------------------- */
 
+bool sim_fault_keeps_down(uint32_t kind);
 /* Apply an activation, and undo it. It must have left the list before it is undone. */
 void sim_effect_begin(struct sim_world *world, struct sim_activation *a, struct sim_rng *rng);
 void sim_effect_end(struct sim_world *world, struct sim_activation *a);

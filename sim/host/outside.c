@@ -49,6 +49,11 @@ uint32_t sim_server_count(const struct sim_env *env)
     return env->world->server_count;
 }
 
+struct sim_env *sim_env_of(const struct sim_env *env, uint32_t node)
+{
+    return &env->world->nodes[node];
+}
+
 const char *sim_node_name(const struct sim_env *env, uint32_t node)
 {
     return env->world->nodes[node].plan->name;

@@ -18,6 +18,7 @@ uint64_t sim_outside_now_ns(const struct sim_env *env); /* The run's time, for n
 uint32_t sim_cpu_speed_ppm(const struct sim_env *env);
 
 uint32_t sim_server_count(const struct sim_env *env); /* Nodes that are not clients. */
+struct sim_env *sim_env_of(const struct sim_env *env, uint32_t node); /* To look at another node. */
 const char *sim_node_name(const struct sim_env *env, uint32_t node);
 bool sim_node_speaks(const struct sim_env *env, uint32_t node, const struct sim_protocol *protocol);
 

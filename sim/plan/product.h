@@ -12,6 +12,12 @@ struct sim_product {
     const char *version;       /* "3.4.23"; "" for the user's own build. */
     const char *const *checks; /* Its default checks besides crash_free; NULL-terminated. */
     uint64_t settle_ns;        /* The time that it needs to recover. */
+    /* Of a service or a test, whose settings are not in the plan: a JSON object with the keys that
+     * give them in a scenario. Else NULL. */
+    const char *written;
+    bool is_test;       /* See sim/world/tests.h. */
+    bool is_killable;   /* Faults may take this test down. */
+    bool begins_faults; /* The times of faults count from sim_begin_faults(). */
 };
 
 /* The kind of this node, and how often the node has booted, this time included. */

@@ -26,7 +26,7 @@ uint64_t sim_progress_due_ns(const struct sim_env *env)
     const struct sim_world *world = env->world;
     const struct sim_plan *plan = world->plan;
     return plan->settle_ns > 0 && world->phase < 2
-               ? sim_add_sat(plan->duration_ns, plan->settle_ns) - world->now_ns
+               ? sim_add_sat(world->demand_ns, plan->settle_ns) - world->now_ns
                : SIM_NEVER;
 }
 

@@ -1,6 +1,7 @@
 /* Building a world, and the one loop that runs it. */
 #include "sim/plan/configuration.h"
 #include "sim/plan/messages.h"
+#include "sim/world/tests.h"
 #include "sim/world/world_internal.h"
 
 #include <stdio.h>
@@ -158,7 +159,8 @@ static void world_fill(struct sim_world *world)
         world->out_of_memory = true;
         return;
     }
-    sim_world_push(world, plan->duration_ns, SIM_PEND_PHASE, 0, 0, 0);
+    world->demand_ns = sim_plan_test(plan) ? SIM_NEVER : plan->duration_ns;
+    sim_world_push(world, world->demand_ns, SIM_PEND_PHASE, 0, 0, 0);
 }
 
 enum sim_status sim_world_new(struct sim_world **out, struct sim_arena *arena,
@@ -292,7 +294,7 @@ static void look(struct sim_world *world)
 {
     if (world->phase == 1) {
         sim_faults_settle(world);
-        if (world->now_ns >= world->plan->duration_ns + world->plan->settle_ns / 2) {
+        if (world->now_ns >= world->demand_ns + world->plan->settle_ns / 2) {
             sim_clients_demand(world);
         }
     } else if (sim_clients_idle(world) && !sim_checkers_ask(world) && sim_checks_converged(world)) {
@@ -374,8 +376,8 @@ static void handle(struct sim_world *world, const struct sim_pending *event)
         sim_host_exited(world, event);
         break;
     case SIM_PEND_STACK:
- sim_stack_ring(&world->nodes[event->target]);
- break;
+        sim_stack_ring(&world->nodes[event->target]);
+        break;
     case SIM_PEND_CLOSED:
         sim_net_closed(world, event);
         break;
@@ -421,8 +423,8 @@ void sim_world_close(struct sim_world *world)
         struct sim_env *env = &world->nodes[i];
         if (env->kind->stopped) {
             env->kind->stopped(env->state);
-sim_stack_release(env);
-(void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
+            sim_stack_release(env);
+            (void)sim_host_tell_outside(env, SIM_DISK_DISCARDED);
         }
     }
 }

@@ -34,8 +34,8 @@ enum sim_pending_kind {
     SIM_PEND_WORKLOAD, /* target: workload; an open loop's next operation is due */
     SIM_PEND_PHASE,    /* data: 0: the end of a phase of the run; else the one in which to look */
     SIM_PEND_CLOSED,   /* data: the peer that closed a connection; data2: incarnation */
-    SIM_PEND_EXIT, /* data: incarnation; the process ends; data2: 1: a killed one closes its files
-                    */
+    SIM_PEND_EXIT,  /* data: incarnation; the process ends; data2: 1: a killed one closes its files
+                     */
     SIM_PEND_STACK, /* The alarm of the node's network stack. */
 };
 
@@ -59,7 +59,7 @@ struct sim_message {
     uint32_t copies;  /* Pending deliveries and records of adversaries that share this block. */
     bool stream;
     uint8_t keep_alive; /* enum sim_keep_alive */
-    uint8_t packet; /* enum sim_packet_class */
+    uint8_t packet;     /* enum sim_packet_class */
     uint32_t data_bytes;
     uint64_t start;           /* Its first byte's place in the stream. */
     struct sim_message *next; /* In a stream's list. */
@@ -96,8 +96,8 @@ struct sim_link {
     uint32_t breaks;              /* Broken connections, except by crashes. */
     uint64_t last_arrival_ns;     /* Packets of a stream keep their order, */
     uint64_t changed_ns;          /* except those sent before the link last changed. */
-    uint64_t last_ack_ns; /* So do the acknowledgements of a stack, */
-    uint64_t acks; /* which have ordinals of their own. */
+    uint64_t last_ack_ns;         /* So do the acknowledgements of a stack, */
+    uint64_t acks;                /* which have ordinals of their own. */
     uint64_t resolved_until_ns;   /* DNS. */
     struct sim_message *recorded; /* By an adversary, to replay; NULL. */
     uint32_t resolved_address;
@@ -202,7 +202,8 @@ struct sim_env {
     uint64_t data_lost_ns;   /* When its disk last lost or corrupted data; 0: never. */
     struct sim_outside_disk outside;
     struct sim_stack *stack; /* sim/net/stack.h */
-    bool linux_tcp;      /* sim_use_linux_tcp() */
+    bool linux_tcp;          /* sim_use_linux_tcp() */
+    void *lasting;           /* sim_lasting() */
 };
 
 struct sim_caller;         /* call.c */
@@ -261,8 +262,8 @@ struct sim_world {
     char last_words[400];           /* The message of sim_fail(). */
     char *notes;                    /* Lines of sim_note(); NULL: none. */
     struct sim_departure *departures;
-    bool real_clock;   /* sim_uses_real_clock() was called. */
-    uint8_t packet; /* The enum sim_packet_class of the message being sent. */
+    bool real_clock; /* sim_uses_real_clock() was called. */
+    uint8_t packet;  /* The enum sim_packet_class of the message being sent. */
     bool ended;
     bool out_of_memory;
     bool faults_due; /* Faults tied to calls strike when this step ends. */
@@ -325,6 +326,8 @@ struct sim_world {
     bool loss_unknown; /* A replicated log may have lost writes: check/logs/lost.c. */
     struct sim_metrics metrics;
     struct sim_words reply_token; /* From sim_reply_token() until the answer that follows. */
+    uint64_t faults_origin_ns;
+    uint64_t demand_ns; /* When phase 0 ends; SIM_NEVER while tests run. */
 };
 
 /* ---- world.c --------------------------------------------------------------------------- */

@@ -32,22 +32,26 @@ static void install_devices(struct machine *m)
     terminals_install(m);
 }
 
-enum etc_file { HOSTS, HOSTNAME, RESOLVER, SOURCES, USERS, GROUPS, ETC_FILES };
+enum etc_file { HOSTS, HOST_OPTIONS, HOSTNAME, RESOLVER, SOURCES, USERS, GROUPS, ETC_FILES };
 
 /* Returns the file's path. */
-static const char *print_file(FILE *out, const struct machine *m, enum etc_file file)
+static const char *print_file(FILE *out, const struct machine *m, enum etc_file file,
+                              const char *hosts)
 {
     switch (file) {
     case HOSTS:
-        say(out, "127.0.0.1 localhost\n::1 localhost ip6-localhost\n");
-        for (uint32_t node = 0; node < sim_server_count(m->env); node++) {
+        say(out, "127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s", hosts ? hosts : "");
+        for (uint32_t node = 0; !hosts && node < sim_server_count(m->env); node++) {
             char address[16];
             network_address_text(node, address);
             say(out, "%s %s\n", address, sim_node_name(m->env, node));
         }
         return "/etc/hosts";
+    case HOST_OPTIONS:
+        say(out, "multi on\n"); /* A name may have several addresses. */
+        return "/etc/host.conf";
     case HOSTNAME:
-        say(out, "%s\n", sim_node_name(m->env, sim_self(m->env)));
+        say(out, "%s\n", m->hostname);
         return "/etc/hostname";
     case RESOLVER:
         say(out, "nameserver 127.0.0.1\n"); /* Its closed port refuses at once. */
@@ -61,7 +65,7 @@ static const char *print_file(FILE *out, const struct machine *m, enum etc_file 
     }
 }
 
-void proc_install(struct machine *m)
+void proc_install(struct machine *m, const char *hosts)
 {
     proc_attach(m);
     install_devices(m);
@@ -70,7 +74,7 @@ void proc_install(struct machine *m)
         size_t size_bytes;
         FILE *out = open_memstream(&text, &size_bytes);
         assert(out);
-        const char *path = print_file(out, m, file);
+        const char *path = print_file(out, m, file, hosts);
         (void)fclose(out);
         disk_place(m->disk, path, disk_text_inode(m->disk, text, size_bytes));
         free(text);

@@ -128,7 +128,7 @@ static void print_thread_self(FILE *out, const struct subject *s)
 
 static void print_hostname(FILE *out, const struct subject *s)
 {
-    say(out, "%s\n", sim_node_name(s->machine->env, sim_self(s->machine->env)));
+    say(out, "%s\n", s->machine->hostname);
 }
 
 static void print_network(FILE *out, const struct subject *s)

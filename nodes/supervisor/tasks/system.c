@@ -48,8 +48,7 @@ static long on_uname(struct thread *t)
                             .version = KERNEL_VERSION,
                             .domainname = "(none)",
                             .machine = "x86_64"};
-    (void)snprintf(names.nodename, sizeof names.nodename, "%s",
-                   sim_node_name(t->machine->env, sim_self(t->machine->env)));
+    (void)snprintf(names.nodename, sizeof names.nodename, "%s", t->machine->hostname);
     return put(t, t->arguments[0], &names, sizeof names);
 }
 

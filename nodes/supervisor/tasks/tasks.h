@@ -221,7 +221,7 @@ void random_fill(struct machine *m, uint8_t *data, size_t size_bytes);
 
 /* install.c */
 enum { DEVICE_NULL = 3, DEVICE_ZERO = 5, DEVICE_FULL = 7, DEVICE_RANDOM = 8, DEVICE_URANDOM = 9 };
-void proc_install(struct machine *m);
+void proc_install(struct machine *m, const char *hosts);
 struct inode *install_inode(struct machine *m, const char *path, mode_t mode); /* Owned by root. */
 
 /* proc.c */

@@ -425,6 +425,9 @@ static long open_slave(struct thread *t, struct inode *inode, int flags)
 static long open_own(struct thread *t, struct inode *inode, int flags)
 {
     struct terminal *terminal = of_session(t->machine, t->process->session);
+    if (!terminal && !(flags & O_NONBLOCK)) { /* With that flag, bash only looks for one. */
+        notice_lack(t->machine, NULL);
+    }
     return terminal && terminal->has_master ? add_file(t, terminal, inode, flags) : -ENXIO;
 }
 

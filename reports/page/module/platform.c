@@ -115,6 +115,18 @@ void load_server(struct load *l, const struct json_at *group, struct sim_plan_no
 {
 }
 
+void load_service(struct load *l, const struct json_at *group, struct sim_plan_node *node)
+{
+}
+
+void load_review_services(struct load *l, const struct json_at *root)
+{
+}
+
+void load_forget_services(const struct load *l)
+{
+}
+
 void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
                         struct sim_fault *fault)
 {

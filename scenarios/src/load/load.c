@@ -62,12 +62,23 @@ static void load_seed(struct load *l, const struct json_at *at)
                   "above 9007199254740991");
 }
 
+static bool has_test(const struct json_at *root)
+{
+    const struct json_at nodes = json_member(root, "nodes");
+    bool found = false;
+    JSON_EACH (group, &nodes) {
+        const char *kind = cJSON_GetStringValue(json_member(&group, "kind").json);
+        found |= kind && strcmp(kind, "test") == 0;
+    }
+    return found;
+}
+
 static void load_sizes(struct load *l, const struct json_at *root)
 {
     static const char *const parts[] = {"majority", "all", NULL};
     static const char *const ties[] = {"sequence", "shuffled", NULL};
-    struct json_at at;
-    if (load_required(l, root, "duration", &at) &&
+    struct json_at at = json_member(root, "duration");
+    if ((at.json || (!has_test(root) && load_required(l, root, "duration", &at))) &&
         load_quantity(l, &at, UNITS_DURATION, &l->plan->duration_ns) && l->plan->duration_ns == 0) {
         load_error(l, &at, "must be more than 0s");
     }
@@ -110,6 +121,7 @@ static void load_root(struct load *l, const cJSON *tree)
     load_plugins(l, &root);
     load_topology(l, &root);
     load_nodes(l, &root);
+    load_review_services(l, &root);
     load_products(l, &root);
     load_member_ids(l, &root);
     load_number_texts(l->plan);
@@ -198,6 +210,7 @@ enum sim_status scenario_parse_stored(struct scenario *scenario, const char *nam
     const enum sim_status status = load_tree(&l);
     if (status != SIM_OK) {
         sim_plan_release(&scenario->plan); /* Nothing is half-loaded. */
+        load_forget_services(&l);
     }
     return status;
 }

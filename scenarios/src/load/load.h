@@ -37,8 +37,9 @@ struct load {
     size_t set_count;
     const struct scenario_input *stored; /* These files are not read. */
     size_t stored_count;
-    uint32_t server_count; /* Nodes before the first client. */
-    bool groups_are_known; /* If not, an unknown name is no error of its own. */
+    uint32_t server_count;  /* Nodes before the first client. */
+    uint32_t service_count; /* Groups of services and tests. */
+    bool groups_are_known;  /* If not, an unknown name is no error of its own. */
     bool out_of_memory;
     struct sim_host_knobs host; /* The topology's defaults. */
     char within[100]; /* Begins each error while another file is read: "server.properties:3: ". */
@@ -131,6 +132,9 @@ bool load_arguments_object(struct load *l, const struct json_at *at, uint32_t fa
  * 0. */
 bool load_keys(struct load *l, const struct json_at *at, const char *name,
                const struct sim_knob *keys, const struct sim_knob *knobs, uint32_t fields);
+/* The same with a NULL-terminated list of keys. */
+bool load_named_keys(struct load *l, const struct json_at *at, const char *name,
+                     const char *const *keys);
 /* The same of a step of a script, which asks nodes of `kind`. */
 bool load_step_object(struct load *l, const struct json_at *at, const struct sim_node_kind *kind);
 /* An array of at most `limit` elements. */
@@ -279,6 +283,14 @@ void load_server(struct load *l, const struct json_at *group, struct sim_plan_no
  */
 void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
                         struct sim_fault *fault);
+
+/* ---- ../services/ ------------------------------------------------------------------------ */
+
+/* Replace the kind `service` or `test` by one that has the group's settings. */
+void load_service(struct load *l, const struct json_at *group, struct sim_plan_node *node);
+/* After the nodes. With a test, it gives the plan a duration if that has none. */
+void load_review_services(struct load *l, const struct json_at *root);
+void load_forget_services(const struct load *l); /* Those of a scenario that has errors. */
 
 /* ---- load_nodes.c, load_clients.c -------------------------------------------------------- */
 

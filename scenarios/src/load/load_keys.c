@@ -57,8 +57,13 @@ static const struct sim_knob scenario_keys[] = {
     KEY("answer", "text",
         "The answer to the title's question, printed first in a run's output. {NAME} is replaced "
         "by the value of a measure: \"{acked_lost} acknowledged records are lost\"."),
-    NEED("duration", "positive_duration",
-         "The virtual time during which faults occur and safety is checked."),
+    KEY("duration", "positive_duration",
+        "The virtual time during which faults occur and safety is checked. Optional if there is a "
+        "test, since the run then ends with its tests."),
+    CHOICE("faults_from",
+           "When the duration and the times of faults begin to count: at the start of the run, or "
+           "of the test's command.",
+           "start", "test"),
     KEY("seed", "seed", "The default seed. Write a seed of 2^53 or more as a string."),
     COUNT("seeds", 1, 1000000, 0,
           "Makes the scenario a regression test: `sweep` without --seeds runs so many seeds, from "
@@ -121,7 +126,7 @@ static const struct sim_knob link_keys[] = {
 
 static const struct sim_knob nodes_keys[] = {
     NEED("kind", "kind_name", "The node kind; see `fallacy list nodes`."),
-    NEED("name", "name", "The group's name."),
+    KEY("name", "name", "The group's name. Only a test may omit it."),
     COUNT("count", 1, SIM_NODES_MAX, 1, "The number of nodes."),
     KEY("zone", "text", "The zone; optional if there is only one."),
     KEY("zones", "text+", "Zones, assigned round-robin."),

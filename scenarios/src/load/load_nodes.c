@@ -2,6 +2,7 @@
 #include "nodes/registry.h"
 #include "scenarios/src/load/load.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/product.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -359,10 +360,8 @@ static bool load_kind(struct load *l, const struct json_at *group,
     return load_unknown(l, &at, "node kind", &suggestion, "see `fallacy list nodes`");
 }
 
-/* The properties that all members of a group share, that is, all but name and zone. */
-static void load_template(struct load *l, const struct json_at *at, struct sim_plan_node *node)
+static void load_settings(struct load *l, const struct json_at *at, struct sim_plan_node *node)
 {
-    node->host = l->host;
     for (uint32_t i = 0; node->kind && i < node->kind->setting_count; i++) {
         node->settings[i] = node->kind->settings[i].standard;
     }
@@ -381,6 +380,17 @@ static void load_template(struct load *l, const struct json_at *at, struct sim_p
     }
     if (node->kind && node->kind->product) {
         load_server(l, at, node);
+    }
+}
+
+/* The properties that all members of a group share, that is, all but name and zone. */
+static void load_template(struct load *l, const struct json_at *at, struct sim_plan_node *node)
+{
+    node->host = l->host;
+    if (node->kind && node->kind->product && node->kind->product->written) {
+        load_service(l, at, node);
+    } else {
+        load_settings(l, at, node);
     }
     const struct json_at bugs = json_member(at, "bugs");
     if (bugs.json && node->kind) {
@@ -422,7 +432,9 @@ static bool load_node_group(struct load *l, const struct json_at *at)
     load_template(l, at, &node);
     struct load_zones zones;
     load_zones(l, at, &zones);
-    if (!load_required(l, at, "name", &name_at) || !load_new_name(l, &name_at, count, &name) ||
+    const bool is_test = node.kind && node.kind->product && node.kind->product->is_test;
+    const char *key = is_test && !json_member(at, "name").json ? "kind" : "name";
+    if (!load_required(l, at, key, &name_at) || !load_new_name(l, &name_at, count, &name) ||
         !counted) {
         return false;
     }

@@ -170,9 +170,8 @@ static void unknown_key(struct load *l, const struct json_at *at, const char *co
                    known);
 }
 
-/* An object with these keys only. */
-static bool check_object(struct load *l, const struct json_at *at, const char *name,
-                         const char *const *keys)
+bool load_named_keys(struct load *l, const struct json_at *at, const char *name,
+                     const char *const *keys)
 {
     if (!cJSON_IsObject(at->json)) {
         char known[160];
@@ -209,7 +208,7 @@ bool load_keys(struct load *l, const struct json_at *at, const char *name,
 {
     const char *names[LOAD_KEYS_MAX] = {NULL};
     add_names(knobs, fields, names, add_names(keys, 0, names, 0));
-    return check_object(l, at, name, names);
+    return load_named_keys(l, at, name, names);
 }
 
 bool load_object(struct load *l, const struct json_at *at, enum load_object object)
@@ -228,7 +227,7 @@ bool load_fault_object(struct load *l, const struct json_at *at)
         assert(count + 1 < LOAD_KEYS_MAX);
         names[count++] = action.key;
     }
-    return check_object(l, at, load_objects[LOAD_FAULT].name, names);
+    return load_named_keys(l, at, load_objects[LOAD_FAULT].name, names);
 }
 
 bool load_arguments_object(struct load *l, const struct json_at *at, uint32_t fault_kind)
@@ -239,7 +238,7 @@ bool load_arguments_object(struct load *l, const struct json_at *at, uint32_t fa
     for (uint32_t i = 1; (other = load_variant(fault_kind, i)) != NULL; i++) {
         count = add_names(other, 0, names, count);
     }
-    return check_object(l, at, load_fault_key(fault_kind), names);
+    return load_named_keys(l, at, load_fault_key(fault_kind), names);
 }
 
 /* When and by whom, and one of all that the nodes can be asked for. */

@@ -1,9 +1,9 @@
 #include "scenarios/src/run/outcome.h"
 
 #include <cjson/cJSON.h>
-#include <ctype.h>
 #include <stdlib.h>
 
+#include "sim/base/gist.h"
 #include "sim/plan/configuration.h"
 
 bool outcome_is_finding(uint32_t verdict)
@@ -113,39 +113,6 @@ bool outcome_met(const struct sim_world *world)
     return plan->check_count > 0 || sim_world_limit(world) == SIM_LIMIT_NONE;
 }
 
-#define DIGITS "0123456789"
-#define LETTERS "abcdefghijklmnopqrstuvwxyz"
-
-/* The length of the number that begins a text. A whole word may also be an address or an id in
- * hexadecimal, or a UUID. */
-static size_t number_length(const char *text, bool begins_word)
-{
-    const size_t prefix = strncmp(text, "0x", 2) == 0 ? 2 : 0;
-    const size_t length = prefix + strspn(text + prefix, DIGITS "abcdefABCDEF-");
-    const bool is_id = begins_word && !isalpha((unsigned char)text[length]) &&
-                       (prefix || length >= 8 || strcspn(text, DIGITS) < length);
-    return is_id ? length : strspn(text, DIGITS);
-}
-
-/* Copy a message without its first word, which names the node, and without its numbers. Those of
- * source lines stay, as in "log.c:12". */
-static const char *gist_of(const char *text, char gist[SIM_DETAIL_MAX])
-{
-    char *end = gist;
-    for (const char *at = text + strcspn(text, " "); *at;) {
-        const size_t number = number_length(at, at > text && !isalnum((unsigned char)at[-1]));
-        const size_t ending = *at == '.' ? 1 + strspn(at + 1, LETTERS) : 0;
-        const size_t kept = ending > 1 && at[ending] == ':'
-                                ? ending + 1 + strspn(at + ending + 1, DIGITS)
-                                : !number;
-        memcpy(end, at, kept);
-        end += kept;
-        at += kept + number;
-    }
-    *end = '\0';
-    return gist;
-}
-
 struct outcome_failure outcome_failure_of(const struct sim_world *world,
                                           const struct sim_plan_check *check)
 {
@@ -162,10 +129,10 @@ struct outcome_failure outcome_failure_of(const struct sim_world *world,
 
 bool outcome_same_failure(const struct outcome_failure *a, const struct outcome_failure *b)
 {
-    char gists[2][SIM_DETAIL_MAX];
+    const bool of_test = strstr(a->check.text, "tests_pass");
     return strcmp(a->check.text, b->check.text) == 0 && a->verdict == b->verdict &&
            (!(a->quotes || b->quotes) ||
-            strcmp(gist_of(a->detail, gists[0]), gist_of(b->detail, gists[1])) == 0);
+            (of_test ? sim_same_assertion : sim_same_gist)(a->detail, b->detail));
 }
 
 const struct sim_plan_check *outcome_repeats(const struct sim_world *world,

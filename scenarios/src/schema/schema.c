@@ -38,6 +38,7 @@ char *scenario_schema(void)
     write_text(root, "$schema", "https://json-schema.org/draft/2020-12/schema");
     write_text(root, "title", "Fallacy scenario");
     schema_object(root, &load_objects[LOAD_SCENARIO]);
+    schema_reference(write_element(write_array(root, "allOf")), "ends");
     for (uint32_t i = LOAD_SCENARIO + 1; i < LOAD_OBJECT_COUNT; i++) {
         schema_object(write_object(defs, load_objects[i].name), &load_objects[i]);
     }

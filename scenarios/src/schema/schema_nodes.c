@@ -1,6 +1,7 @@
 /* What the kinds of nodes add to the format: settings, names, and operations of their clients. */
 #include "scenarios/src/schema/schema_internal.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/product.h"
 
 #include <stdio.h>
 
@@ -128,6 +129,17 @@ static void put_setting(cJSON *properties, const struct sim_setting *setting)
     write_setting(NULL, schema, &standard, setting->standard);
 }
 
+/* A setting of a service or a test may have a definition of its own. */
+static void put_form(const cJSON *defs, cJSON *setting)
+{
+    char name[SIM_NAME_MAX + 10];
+    (void)snprintf(name, sizeof name, "service_%s", setting ? setting->string : "");
+    if (cJSON_GetObjectItemCaseSensitive(defs, name)) {
+        cJSON_DeleteItemFromObject(setting, "type");
+        schema_reference(setting, name);
+    }
+}
+
 /* The settings of a kind as a definition, and in `groups` what a group of it may have. */
 static void put_kind(cJSON *defs, cJSON *groups, const struct sim_node_kind *kind)
 {
@@ -139,6 +151,9 @@ static void put_kind(cJSON *defs, cJSON *groups, const struct sim_node_kind *kin
     cJSON *properties = write_object(settings, "properties");
     for (uint32_t i = 0; i < kind->setting_count; i++) {
         put_setting(properties, &kind->settings[i]);
+        if (kind->product && kind->product->written) {
+            put_form(defs, cJSON_GetArrayItem(properties, (int)i));
+        }
     }
     /* A product has more keys than its model; only the loader checks those. */
     if (kind->configuration && kind->configuration->file_key) {
@@ -185,6 +200,7 @@ void schema_kinds(cJSON *defs)
     const struct sim_node_kind *const *kinds = node_registry_kinds(&count);
     cJSON *nodes = cJSON_GetObjectItemCaseSensitive(defs, load_objects[LOAD_NODES].name);
     cJSON *groups = write_array(nodes, "allOf");
+    schema_reference(write_element(groups), "named_unless_test");
     cJSON *settings = write_object(defs, "settings");
     write_count(settings, "minProperties", 1);
     cJSON *changes = write_array(settings, "anyOf");

@@ -2,6 +2,7 @@
 #include "scenarios/src/json/json.h"
 #include "scenarios/src/values/bound.h"
 #include "scenarios/src/write/write_internal.h"
+#include "sim/world/tests.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -280,6 +281,9 @@ static void write_sizes(const struct sim_plan *plan, cJSON *root)
     struct sim_plan standard;
     sim_plan_init(&standard);
     write_quantity(root, "duration", UNITS_DURATION, plan->duration_ns);
+    if (sim_plan_test(plan) && sim_plan_test(plan)->begins_faults) {
+        write_text(root, "faults_from", "test");
+    }
     if (plan->seed <= (uint64_t)JSON_INTEGER_MAX) {
         write_count(root, "seed", plan->seed);
     } else {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "sim/plan/configuration.h"
+#include "sim/plan/product.h"
 
 /* ---- Settings ------------------------------------------------------------------------------ */
 
@@ -107,6 +108,12 @@ static void write_config(const struct write *w, cJSON *object, const struct sim_
         }
     }
     write_drop_empty(object, "config");
+    cJSON *keys = node->kind->product ? cJSON_Parse(node->kind->product->written) : NULL;
+    while (keys && keys->child) {
+        cJSON_AddItemToArray(object,
+                             cJSON_DetachItemViaPointer(keys, keys->child)); /* It keeps its key. */
+    }
+    cJSON_Delete(keys);
 }
 
 static void write_bugs(cJSON *object, const struct sim_plan_node *node)

@@ -1,0 +1,126 @@
+/* The machine of a service or a test: its files, its network, and starting programs on it. */
+#include "nodes/service/service_internal.h"
+
+#include <limits.h>
+#include <stdarg.h>
+
+#define LOG_LINE_BYTES 1024
+#define COMPILING_S 60 /* Test runners start compilers, which compute for long without a call. */
+
+void container_mount_volumes(struct container *c)
+{
+}
+
+static void mount_project(const struct container *c)
+{
+    char around[PATH_MAX];
+    (void)snprintf(around, sizeof around, "%s/..", c->service->checkout);
+    machine_mount(c->machine, SERVICE_HOST_PATH, around);
+    machine_mount(c->machine, SERVICE_PROJECT_PATH, c->service->checkout);
+}
+
+bool container_boot(struct container *c, struct sim_env *env)
+{
+    const struct service *service = service_of(sim_own_kind(env));
+    *c = (struct container){env, service, sim_lasting(env, sizeof *c->history)};
+    if (!service || !c->history) {
+        container_give_up(c, "runs a real program, which a compiled plan cannot start");
+        return false;
+    }
+    char *hosts = peers_hosts(c);
+    const struct machine_options options = {.cpus = (uint32_t)service->cpus,
+                                            .memory_bytes = service->memory_bytes,
+                                            .user = service->user,
+                                            .hostname = service->hostname,
+                                            .hosts = hosts,
+                                            .computing_s = service->about.is_test ? COMPILING_S : 0,
+                                            .is_unattended = true};
+    c->machine = machine_boot(env, &options);
+    free(hosts);
+    mount_project(c);
+    return true;
+}
+
+void container_stop(void *state)
+{
+    struct container *c = state;
+    machine_stop(c->machine);
+    c->machine = NULL;
+}
+
+/* ---- Programs ------------------------------------------------------------------------------ */
+
+uint32_t container_start(struct container *c, const char *command, const char *variable)
+{
+    const struct service *service = c->service;
+    const cJSON *given = service->versions[c->history->is_upgraded].environment;
+    const char **variables =
+        (const char **)calloc((size_t)cJSON_GetArraySize(given) + 3, sizeof *variables);
+    assert(variables);
+    char hostname[sizeof "HOSTNAME=" + HOST_NAME_MAX] = "HOSTNAME=";
+    SIM_APPEND(hostname, "%s",
+               service->hostname ? service->hostname : sim_node_name(c->env, sim_self(c->env)));
+    size_t count = 0;
+    variables[count++] = hostname;
+    for (const cJSON *each = given->child; each; each = each->next) {
+        variables[count++] = each->valuestring;
+    }
+    variables[count] = variable;
+    machine_make_folder(c->machine, service->working_dir);
+    const uint32_t program = machine_start(c->machine, command, service->working_dir, variables);
+    free((void *)variables);
+    c->must_run = true;
+    return program;
+}
+
+bool container_next(struct container *c, struct machine_notice *notice)
+{
+    while (!c->is_over && !machine_next(c->machine, notice)) {
+        if (!c->must_run) {
+            return false;
+        }
+        c->must_run = false;
+        machine_run(c->machine);
+    }
+    if (!c->is_over && (notice->kind == MACHINE_FAILED || notice->kind == MACHINE_LIMIT)) {
+        const char *lacked = machine_lacked(c->machine);
+        container_give_up(c, "has a program that %s%s%s", notice->text, *lacked ? "; it " : "",
+                          lacked);
+    }
+    return !c->is_over;
+}
+
+bool status_is_not_found(int status)
+{
+    return status == 126 << 8 || status == 127 << 8;
+}
+
+/* ---- Words --------------------------------------------------------------------------------- */
+
+void container_log(const struct container *c, const char *prefix, const char *line)
+{
+    char masked[LOG_LINE_BYTES];
+    sim_log(c->env, "%s%s%s", prefix, *prefix ? ": " : "",
+            secrets_mask_into(masked, sizeof masked, line));
+}
+
+void container_narrate(const struct container *c, const char *format, ...)
+{
+    char line[SIM_DETAIL_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    sim_narrate(c->env, line);
+}
+
+void container_give_up(struct container *c, const char *format, ...)
+{
+    char why[SIM_DETAIL_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(why, sizeof why, format, arguments);
+    va_end(arguments);
+    sim_give_up(c->env, why);
+    c->is_over = true;
+}
