@@ -4,19 +4,83 @@
 #include <limits.h>
 #include <stdarg.h>
 
+#include "sim/base/heap.h"
+
 #define LOG_LINE_BYTES 1024
 #define COMPILING_S 60 /* Test runners start compilers, which compute for long without a call. */
 
+struct volumes {
+    struct machine_volume *list; /* It owns the targets. The shortest come first. */
+    uint32_t count;
+};
+
+static void add_volume(struct volumes *volumes, struct machine_volume volume, const char *prefix)
+{
+    char *target;
+    const bool has_room = sim_heap_room(&volumes->list, volumes->count, sizeof volume) &&
+                          asprintf(&target, "%s%s", prefix, volume.target) >= 0;
+    assert(has_room);
+    uint32_t i = volumes->count++;
+    for (; i > 0 && strlen(volumes->list[i - 1].target) > strlen(target); i--) {
+        volumes->list[i] = volumes->list[i - 1];
+    }
+    volume.target = target;
+    volumes->list[i] = volume;
+}
+
+/* A test stands for the user's computer, so it shares the parts of the project that services bind.
+ */
+static void add_binds(struct volumes *volumes, const char *checkout, const struct service *peer)
+{
+    const size_t length = strlen(checkout);
+    for (uint32_t i = 0; peer && !peer->about.is_test && i < peer->volume_count; i++) {
+        const char *source = peer->volumes[i].source;
+        if (peer->volumes[i].is_real && strncmp(source, checkout, length) == 0 &&
+            (source[length] == '/' || !source[length])) {
+            add_volume(volumes, (struct machine_volume){source, source + length, .is_real = true},
+                       SERVICE_PROJECT_PATH);
+        }
+    }
+}
+
 void container_mount_volumes(struct container *c)
 {
+    struct volumes volumes = {0};
+    for (uint32_t i = 0; i < c->service->volume_count; i++) {
+        add_volume(&volumes, c->service->volumes[i], "");
+    }
+    for (uint32_t node = 0; c->service->about.is_test && node < sim_server_count(c->env);
+         node += sim_group_size(sim_env_of(c->env, node))) {
+        add_binds(&volumes, c->service->checkout, peer_service(c, node));
+    }
+    machine_mount_volumes(c->machine, volumes.list, volumes.count);
+    for (uint32_t i = 0; i < volumes.count; i++) {
+        free((void *)volumes.list[i].target);
+    }
+    free(volumes.list);
+}
+
+static void connect_to(const struct container *c, uint32_t node)
+{
+    const struct service *peer = peer_service(c, node);
+    if (!peer_is_reachable(c, node)) {
+        machine_hide_node(c->machine, node);
+    }
+    for (uint32_t i = 0; c->service->about.is_test && peer && i < peer->port_count; i++) {
+        const struct service_port port = peer->ports[i];
+        if (port.published) {
+            machine_forward(c->machine, (struct machine_forward){node, port.published, port.target,
+                                                                 port.is_udp});
+        }
+    }
 }
 
 static void mount_project(const struct container *c)
 {
     char around[PATH_MAX];
     (void)snprintf(around, sizeof around, "%s/..", c->service->checkout);
-    machine_mount(c->machine, SERVICE_HOST_PATH, around);
-    machine_mount(c->machine, SERVICE_PROJECT_PATH, c->service->checkout);
+    machine_mount_project(c->machine, SERVICE_HOST_PATH, around);
+    machine_mount_project(c->machine, SERVICE_PROJECT_PATH, c->service->checkout);
 }
 
 bool container_boot(struct container *c, struct sim_env *env)
@@ -38,6 +102,9 @@ bool container_boot(struct container *c, struct sim_env *env)
     c->machine = machine_boot(env, &options);
     free(hosts);
     mount_project(c);
+    for (uint32_t node = 0; node < sim_server_count(env); node++) {
+        connect_to(c, node);
+    }
     return true;
 }
 

@@ -7,6 +7,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "nodes/supervisor/machine.h"
 #include "sim/plan/product.h"
 
 /* Where programs see the user's checkout and the folder around it, wherever those really are. */
@@ -18,7 +19,6 @@
 
 enum service_command { SERVICE_TERMINATE, SERVICE_UPGRADE, SERVICE_FIRST_OPERATION };
 enum service_restart { RESTART_NO, RESTART_ALWAYS, RESTART_ON_FAILURE };
-enum service_volume_type { VOLUME_BIND, VOLUME_NAMED, VOLUME_TMPFS };
 enum test_phase { TEST_WAITING, TEST_PREPARING, TEST_RUNNING, TEST_JUDGING, TEST_DONE };
 
 /* All commands are lines for /bin/sh, or NULL if they are not given. */
@@ -34,13 +34,6 @@ struct service_healthcheck {
     uint64_t retries;
     uint64_t start_period_ns;
     uint64_t start_interval_ns;
-};
-
-struct service_volume {
-    uint32_t type;      /* enum service_volume_type */
-    const char *source; /* A real path, or a name; NULL: each node has one of its own. */
-    const char *target;
-    bool read_only;
 };
 
 struct service_port {
@@ -70,7 +63,7 @@ struct service {
     struct service_version versions[2]; /* Before and after an upgrade. */
     uint64_t cpus;
     uint64_t memory_bytes;
-    struct service_volume volumes[SERVICE_LIST_MAX];
+    struct machine_volume volumes[SERVICE_LIST_MAX];
     uint32_t volume_count;
     /* Of a service. */
     struct service_port *ports;

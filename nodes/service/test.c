@@ -72,6 +72,10 @@ static void enter(struct test_node *node, enum test_phase phase)
     if (phase == TEST_RUNNING) {
         sim_begin_faults(c->env);
     } else if (phase == TEST_DONE) {
+        if (!sim_has_sent(c->env) && sim_has_had_faults(c->env)) {
+            sim_note(c->env, "%s sent no packet to any other node.",
+                     sim_node_name(c->env, sim_self(c->env)));
+        }
         sim_end_tests(c->env);
         c->is_over = true;
     } else if (!runs_once_in(c->service, phase)) {

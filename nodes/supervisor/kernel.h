@@ -118,6 +118,7 @@ struct machine {
     struct epoll *epolls;
     struct pipe *named_pipes;
     struct bytes owner_signals;
+    struct bytes forwards; /* Of struct machine_forward. */
     struct segment *segments;
     struct queued_notice *notices;
     struct queued_notice *last_notice;
@@ -194,6 +195,9 @@ long call_wait_for(struct thread *t, struct file *file, uint32_t events, int fla
 
 /* tasks/exec.c: load a program into the first thread of a new process. Returns 0 or -errno. */
 long exec_first(struct thread *t, const char *path);
+
+/* machine.c: let the other machines that see the inode look at what their threads wait for. */
+void machines_wake(const struct machine *m, const struct inode *inode);
 
 /* machine_files.c: what a boot does to the disk. `open_folders` is as in struct machine_options. */
 void machine_files_boot(struct machine *m, bool is_new, const char *open_folders);

@@ -64,6 +64,7 @@ void machine_stop(struct machine *machine)
         return;
     }
     m->halted = true;
+    disk_enter(m->disk);
     for (struct process *process = m->processes; process; process = process->next) {
         process->parent = NULL;
     }
@@ -94,6 +95,7 @@ void machine_stop(struct machine *machine)
     free(m->programs);
     free(m->threads);
     free(m->used.data);
+    free(m->forwards.data);
     free(m->owner_signals.data);
     free(m->buffer);
     free(m);
@@ -236,6 +238,18 @@ void machine_release(struct machine *machine, uint32_t program)
 }
 
 /* ---- Events -------------------------------------------------------------------------------- */
+
+void machines_wake(const struct machine *m, const struct inode *inode)
+{
+    for (struct machine *other = machines; other && inode->disk->users > 1; other = other->next) {
+        for (const struct mounted *each = other->disk->own.next; each; each = each->next) {
+            if (other != m && each->disk == inode->disk) {
+                other->changed = true;
+                sim_timer_set(other->env, other->timer, 1);
+            }
+        }
+    }
+}
 
 void machine_run(struct machine *machine)
 {

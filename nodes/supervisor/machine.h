@@ -53,6 +53,35 @@ void machine_stop(struct machine *machine);
  * where and when a program was installed. */
 void machine_mount(struct machine *machine, const char *path, const char *real_path);
 
+/* The same for the user's own files. Caches of Python are hidden, and so is each folder that has a
+ * file of this name. */
+#define MACHINE_HIDING_MARK ".fallacy"
+void machine_mount_project(struct machine *machine, const char *path, const char *real_path);
+
+struct machine_volume {
+    const char
+        *source; /* Nodes share the volumes that have the same; NULL: it is the node's own. */
+    const char *target;
+    bool is_real;   /* It begins as a copy of the real file or folder `source`, if that exists. */
+    bool is_memory; /* Each mount empties it. */
+    bool read_only;
+};
+/* Mount volumes, outer ones first, while no program runs. Each call for a node must give the same
+ * list. A wipe erases those that no other node has mounted. */
+void machine_mount_volumes(struct machine *machine, const struct machine_volume *volumes,
+                           uint32_t count);
+
+/* Lead a port of localhost to the port `target` of another node. */
+struct machine_forward {
+    uint32_t node;
+    uint16_t port;
+    uint16_t target;
+    bool is_udp;
+};
+void machine_forward(struct machine *machine, struct machine_forward forward);
+/* Drop all packets to a node. */
+void machine_hide_node(struct machine *machine, uint32_t node);
+
 /* Have `watch` (NULL: none) called when a machine first reads a real file, which it sees at `path`.
  */
 typedef void (*machine_file_fn)(void *context, const char *path, const char *real_path);

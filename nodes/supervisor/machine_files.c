@@ -12,8 +12,11 @@ struct inode *machine_inode_at(struct machine *m, const char *path)
     return disk_walk(m->disk, m->disk->root, path, true, &place) == 0 ? place.inode : NULL;
 }
 
-static void mount(struct machine *m, const char *path, const char *real_path, bool is_open)
+enum purpose { RELEASE, OPEN_FOLDER, PROJECT };
+
+static void mount(struct machine *m, const char *path, const char *real_path, enum purpose purpose)
 {
+    const bool is_open = purpose == OPEN_FOLDER;
     const struct inode *old = machine_inode_at(m, path);
     if (old && old->real && strcmp(old->real, real_path) == 0 && old->is_open == is_open) {
         return;
@@ -25,13 +28,21 @@ static void mount(struct machine *m, const char *path, const char *real_path, bo
     }
     inode->is_open = is_open;
     inode->is_mounted = true;
-    inode->accessed = inode->modified = inode->changed = inode->born = (struct timespec){0};
+    inode->is_project = purpose == PROJECT;
+    if (!inode->is_project) {
+        inode->accessed = inode->modified = inode->changed = inode->born = (struct timespec){0};
+    }
     disk_place(m->disk, path, inode);
 }
 
 void machine_mount(struct machine *machine, const char *path, const char *real_path)
 {
-    mount(machine, path, real_path, false);
+    mount(machine, path, real_path, RELEASE);
+}
+
+void machine_mount_project(struct machine *machine, const char *path, const char *real_path)
+{
+    mount(machine, path, real_path, PROJECT);
 }
 
 static void open_each(struct machine *m, const char *folders)
@@ -43,7 +54,7 @@ static void open_each(struct machine *m, const char *folders)
         (void)snprintf(given, sizeof given, "%.*s", (int)length, folders);
         const char *real = realpath(given, path) ? path : given;
         if (length > 0) {
-            mount(m, real, real, true);
+            mount(m, real, real, OPEN_FOLDER);
         }
         folders += length + (folders[length] == ':');
     }
@@ -75,10 +86,22 @@ void machine_files_boot(struct machine *m, bool is_new, const char *open_folders
 
 void machine_make_folder(struct machine *machine, const char *path)
 {
-    if (!machine_inode_at(machine, path)) {
-        struct inode *inode = disk_new_inode(machine->disk, S_IFDIR | 0755);
+    disk_enter(machine->disk);
+    struct inode *inode = disk_make(machine->disk, path, S_IFDIR);
+    if (inode) {
         give_to_user(machine, inode);
-        disk_place(machine->disk, path, inode);
+    }
+}
+
+void machine_mount_volumes(struct machine *machine, const struct machine_volume *volumes,
+                           uint32_t count)
+{
+    disk_unmount_volumes(machine->disk);
+    for (uint32_t i = 0; i < count; i++) {
+        struct inode *root = disk_mount_volume(machine->disk, i, &volumes[i]);
+        if (root->changed.tv_sec == 0 && !volumes[i].read_only) { /* It is still unused. */
+            give_to_user(machine, root);
+        }
     }
 }
 
@@ -95,12 +118,14 @@ static void visit_file(struct disk *disk, struct inode *inode, machine_content_f
 void machine_visit_written(struct machine *machine, const char *pattern, uint64_t since_ns,
                            machine_content_fn visit, void *context)
 {
-    struct disk *disk = machine->disk;
-    for (struct inode *inode = LIST_FIRST(&disk->inodes); inode;
-         inode = LIST_NEXT(inode, of_disk)) {
-        if (inode->written_ns > since_ns && inode->names > 0 &&
-            fnmatch(pattern, inode->name, 0) == 0) {
-            visit_file(disk, inode, visit, context);
+    for (const struct mounted *each = &machine->disk->own; each; each = each->next) {
+        struct disk *disk = each->disk;
+        for (struct inode *inode = LIST_FIRST(&disk->inodes); inode;
+             inode = LIST_NEXT(inode, of_disk)) {
+            if (inode->written_ns > since_ns && inode->names > 0 &&
+                fnmatch(pattern, inode->name, 0) == 0) {
+                visit_file(disk, inode, visit, context);
+            }
         }
     }
 }

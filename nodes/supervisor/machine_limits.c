@@ -29,7 +29,11 @@ static void check_memory(struct machine *m, uint32_t program)
 
 static void check_files(struct machine *m, uint32_t program)
 {
-    if (m->disk->used_bytes > m->memory_bytes || m->disk->unsynced_bytes > m->memory_bytes) {
+    uint64_t size_bytes = 0;
+    for (const struct mounted *each = &m->disk->own; each; each = each->next) {
+        size_bytes += sim_max(each->disk->used_bytes, each->disk->unsynced_bytes);
+    }
+    if (size_bytes > m->memory_bytes) {
         notice_failure(m, program,
                        "has written more than the %" PRIu64
                        " MiB of the setting \"memory\", which also limits its files",

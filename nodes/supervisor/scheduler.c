@@ -35,6 +35,7 @@ void scheduler_set_clocks(struct machine *m)
     }
     page->wall_gap_ns = gap_ns;
     page->now_ns = page->now_ns > node_ns(m) ? page->now_ns : node_ns(m);
+    disk_enter(m->disk);
     m->disk->wall_ns = page->now_ns + gap_ns;
 }
 

@@ -67,7 +67,7 @@ void call_release(struct thread *t)
         file_release(t->machine, t->file);
         t->file = NULL;
     }
-    disk_drop(t->machine->disk, t->synced);
+    disk_drop(t->synced);
     t->synced = NULL;
     free(t->spinner);
     t->spinner = NULL;

@@ -142,3 +142,20 @@ bool machine_has_settled(const struct sim_env *env, uint64_t age_ns)
 {
     return true;
 }
+
+void machine_mount_project(struct machine *machine, const char *path, const char *real_path)
+{
+}
+
+void machine_mount_volumes(struct machine *machine, const struct machine_volume *volumes,
+                           uint32_t count)
+{
+}
+
+void machine_forward(struct machine *machine, struct machine_forward forward)
+{
+}
+
+void machine_hide_node(struct machine *machine, uint32_t node)
+{
+}

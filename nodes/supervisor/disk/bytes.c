@@ -78,7 +78,7 @@ long disk_read(struct disk *disk, struct inode *inode, uint64_t offset, void *da
 {
     const long error = disk_open(disk, inode, false);
     real_note_reading(inode);
-    disk->failed |= inode->corrupted;
+    disk->host->failed |= inode->corrupted;
     if (error || inode->file >= 0) {
         return error ? error : real_read(inode, offset, data, size_bytes);
     }
@@ -118,7 +118,7 @@ static long admit(struct disk *disk, const struct inode *inode, struct span *spa
         grows_bytes += needed - sim_min(needed, page ? page->space_bytes : 0);
         if (grows_bytes > free_bytes) {
             span->end = at;
-            disk->failed = true;
+            disk->host->failed = true;
         }
     }
     return disk_admit(disk, inode, span->end == span->begin ? grows_bytes : 0);

@@ -58,44 +58,62 @@ long disk_admit(struct disk *disk, const struct inode *inode, uint64_t grows_byt
     if (!disk_stores(inode) || (!full && !disk_chance(disk, knobs_of(disk)->write_error_ppm))) {
         return 0;
     }
-    disk->failed = true;
+    disk->host->failed = true;
     sim_outside_disk_error(disk->env);
     return full ? -ENOSPC : -EIO;
 }
 
-static void release(struct disk *disk)
+void disk_release(struct disk *disk)
 {
+    volumes_release(disk);
     journal_commit(disk, disk->order);
     while (!LIST_EMPTY(&disk->inodes)) {
         inode_free(disk, LIST_FIRST(&disk->inodes));
     }
+    free(disk->key);
     free(disk);
+}
+
+static uint32_t cut_power(struct disk *disk)
+{
+    const uint32_t lost = power_cut(disk);
+    disk_clear(disk, disk->mounts[MOUNT_SHM]);
+    disk_clear(disk, disk->mounts[MOUNT_RUN]);
+    return lost + volumes_cut_power(disk);
 }
 
 static uint32_t on_event(void *content, enum sim_disk_event event)
 {
     struct disk *disk = content;
     struct sync sync = {.span = SPAN_ALL};
+    disk_enter(disk);
     switch (event) {
     case SIM_DISK_SHUT_DOWN:
         (void)disk_begin_sync(disk, NULL, &sync);
         disk_finish_sync(disk, NULL, &sync, true);
-        return power_cut(disk);
+        return cut_power(disk);
     case SIM_DISK_POWER_CUT:
-        return power_cut(disk);
+        return cut_power(disk);
     case SIM_DISK_DISCARDED:
-        release(disk);
+        disk_release(disk);
         break;
     }
     return 0;
 }
 
-static struct disk *disk_new(struct sim_env *env)
+struct disk *disk_empty(struct sim_env *env)
 {
     struct disk *disk = disk_alloc(sizeof *disk);
     disk->env = env;
     disk->salt = sim_random_u32(env);
+    disk->own.disk = disk->host = disk;
     TAILQ_INIT(&disk->journal);
+    return disk;
+}
+
+static struct disk *disk_new(struct sim_env *env)
+{
+    struct disk *disk = disk_empty(env);
     disk->root = disk->mounts[MOUNT_ROOT] = disk_real_inode(disk, "/", true);
     assert(disk->root);
     disk->root->number = 2;
@@ -116,8 +134,13 @@ struct disk *disk_of(struct sim_env *env)
     if (!disk) {
         disk = disk_new(env);
         *outside = (struct sim_outside_disk){.content = disk, .event = on_event};
-    } else if (disk_chance(disk, knobs_of(disk)->corrupt_ppm)) {
-        power_corrupt(disk);
+    } else {
+        disk_unmount_volumes(disk);
+        for (const struct mounted *each = &disk->own; each; each = each->next) {
+            if (disk_chance(disk, knobs_of(disk)->corrupt_ppm)) {
+                power_corrupt(each->disk);
+            }
+        }
     }
     disk->failed = disk->corrupted = false;
     for (uint32_t i = MOUNT_DATA; i < DISK_MOUNTS; i++) {

@@ -45,6 +45,7 @@ struct credentials {
 };
 
 struct inode;
+struct machine_volume;
 struct thread;
 
 /* Makes the content of an inode on demand, as in /proc and /dev. Either function may be NULL. */
@@ -100,6 +101,7 @@ enum mapped { MAPPED_NOT, MAPPED_READABLE, MAPPED_WRITABLE };
 
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): ordered by topic. */
 struct inode {
+    struct disk *disk; /* The node's, or a volume. Functions below must be given this one. */
     LIST_ENTRY(inode) of_disk;
     uint64_t number;
     mode_t mode;
@@ -114,6 +116,7 @@ struct inode {
     char *real;       /* The path of the real file that shows through; NULL: none. */
     bool is_open;     /* Changes go to the real file. */
     bool is_mounted;  /* It shows at another path than its real one. */
+    bool is_project;  /* It belongs to the user's checkout. */
     bool is_lenient;  /* Its mode is a real file's: all may read it, and its owner may write. */
     bool is_linkable; /* It has no name yet (O_TMPFILE). */
     bool was_read;    /* The watcher of real files knows it. */
@@ -165,8 +168,19 @@ struct inode {
     bool corrupted;       /* A fault has flipped one of its bits. */
 };
 
+/* One of a node's file systems. */
+struct mounted {
+    struct mounted *next;
+    struct disk *disk;
+    struct inode *folder; /* Where it hides `name`; NULL: nowhere. */
+    char name[NAME_MAX + 1];
+    bool read_only;
+};
+
 struct disk {
     struct sim_env *env;
+    struct mounted own; /* Itself, followed by its volumes. */
+    struct disk *host;  /* Itself, unless it is a volume. */
     struct inode *root;
     struct inode *mounts[DISK_MOUNTS];
     LIST_HEAD(, inode) inodes;
@@ -184,6 +198,12 @@ struct disk {
     uint32_t told;    /* Damaged files of the current power cut. */
     bool failed;      /* A call has failed because of a fault, and the node has not been told. */
     bool corrupted;   /* A corrupted file has been mapped since the latest boot. */
+    /* Of a volume. */
+    bool read_only;
+    char *key;                    /* NULL: it is not shared. */
+    uint32_t users;               /* Mounts. */
+    const struct sim_env *writer; /* The last one before `entered_order`. */
+    uint64_t entered_order;
 };
 
 static inline bool disk_stores(const struct inode *inode)
@@ -193,7 +213,8 @@ static inline bool disk_stores(const struct inode *inode)
 
 static inline struct timespec disk_time(const struct disk *disk)
 {
-    return (struct timespec){(time_t)(disk->wall_ns / SIM_S), (long)(disk->wall_ns % SIM_S)};
+    return (struct timespec){(time_t)(disk->host->wall_ns / SIM_S),
+                             (long)(disk->host->wall_ns % SIM_S)};
 }
 
 /* Zeroed; asserts that there is memory. */
@@ -208,6 +229,15 @@ struct disk *disk_of(struct sim_env *env);
 bool disk_chance(struct disk *disk, uint32_t ppm);
 uint64_t disk_capacity_bytes(const struct disk *disk);
 uint64_t disk_free_bytes(const struct disk *disk);
+
+/* ---- volumes.c ----------------------------------------------------------------------------- */
+
+/* Call before a node uses its disk, if another node may have run since. */
+void disk_enter(struct disk *disk);
+/* Mount the node's volume of this number, from 0 and in order, and return its root. */
+struct inode *disk_mount_volume(struct disk *disk, uint32_t number,
+                                const struct machine_volume *wanted);
+void disk_unmount_volumes(struct disk *disk); /* They keep their content. */
 
 /* ---- sync.c -------------------------------------------------------------------------------- */
 
@@ -229,9 +259,9 @@ void disk_write_back(struct disk *disk);
 /* An inode without a name, which its first disk_drop() releases unless it gets one. */
 struct inode *disk_new_inode(struct disk *disk, mode_t mode);
 void disk_hold(struct inode *inode);
-void disk_drop(struct disk *disk, struct inode *inode);
+void disk_drop(struct inode *inode);
 
-struct inode *disk_child(struct disk *disk, struct inode *folder, const char *name);
+struct inode *disk_child(struct inode *folder, const char *name);
 /* The first entry at or after `position`, or NULL. */
 const struct entry *disk_list(struct disk *disk, struct inode *folder, uint64_t position);
 /* Point a name at an inode or at nothing, durably. */
@@ -282,6 +312,8 @@ bool disk_path_below(const struct inode *root, const struct inode *inode, char p
 void disk_path(const struct inode *inode, char path[PATH_MAX]);
 /* Put an inode at an absolute path, durably, and create the folders above it. */
 void disk_place(struct disk *disk, const char *path, struct inode *inode);
+/* The same with a new inode of a type, which it returns; NULL if the path exists. */
+struct inode *disk_make(struct disk *disk, const char *path, mode_t type);
 
 /* ---- names.c: changes of names, if the place's user may make them ---------------------------- */
 

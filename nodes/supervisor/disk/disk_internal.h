@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "nodes/supervisor/disk/disk.h"
+#include "nodes/supervisor/machine.h"
 #include "sim/base/sort.h"
 
 #define WRITE_BACK_NS (30 * SIM_S) /* Linux's vm.dirty_expire_centisecs. */
@@ -66,6 +67,14 @@ static inline bool keeps_order(const struct disk *disk)
 
 /* disk.c: may `grows_bytes` more be written? This is where faults of the disk strike. */
 long disk_admit(struct disk *disk, const struct inode *inode, uint64_t grows_bytes);
+
+struct disk *disk_empty(struct sim_env *env); /* Without a root. */
+void disk_release(struct disk *disk);
+
+/* volumes.c */
+struct inode *volume_at(const struct inode *folder, const char *name); /* Its root, or NULL. */
+uint32_t volumes_cut_power(struct disk *disk);
+void volumes_release(struct disk *disk);
 
 /* tree.c */
 struct inode *inode_add(struct disk *disk, mode_t mode); /* Its name will decide its number. */

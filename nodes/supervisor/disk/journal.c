@@ -34,8 +34,8 @@ static void forget(struct disk *disk, struct record *record)
     TAILQ_REMOVE(&disk->journal, record, link);
     record->subject->records--;
     record->subject->resizes -= changes_bytes(record);
-    disk_drop(disk, record->replaced);
-    disk_drop(disk, record->subject);
+    disk_drop(record->replaced);
+    disk_drop(record->subject);
     free(record->from.text);
     free(record->to.text);
     free(record);
@@ -86,7 +86,7 @@ static size_t slot_of(const struct name *name)
 
 static void need_path(const struct needs *needs, struct inode *inode)
 {
-    for (; inode && inode->parent != inode; inode = inode->parent) {
+    for (; inode && inode != inode->disk->root; inode = inode->parent) {
         inode->needed.name = needs->mark;
     }
 }

@@ -9,5 +9,6 @@ supervisor_sources += files(
   'real.c',
   'sync.c',
   'tree.c',
+  'volumes.c',
   'walk.c',
 )

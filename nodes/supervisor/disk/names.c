@@ -26,7 +26,8 @@ static bool is_dots(const struct place *place)
 /* Files can move between the two mounts of the disk, because one journal serves both. */
 static bool crosses_devices(const struct inode *a, const struct inode *b)
 {
-    return a->mount != b->mount && (a->mount > MOUNT_DATA || b->mount > MOUNT_DATA);
+    return a->disk != b->disk ||
+           (a->mount != b->mount && (a->mount > MOUNT_DATA || b->mount > MOUNT_DATA));
 }
 
 static long may_change(const struct place *place)
@@ -34,6 +35,9 @@ static long may_change(const struct place *place)
     const struct inode *folder = place->folder;
     if (folder->names == 0 || (folder->mount == MOUNT_PROC && !place->inode)) {
         return -ENOENT;
+    }
+    if (folder->disk->read_only) {
+        return -EROFS;
     }
     return folder->mount != MOUNT_PROC && folder->mount != MOUNT_SYS &&
                    disk_permits(place->user, folder, W_OK | X_OK)
@@ -59,7 +63,8 @@ static long may_remove(const struct disk *disk, const struct place *place, bool 
     if (S_ISDIR(place->inode->mode) != is_folder) {
         return is_folder ? -ENOTDIR : -EISDIR;
     }
-    return disk->mounts[place->inode->mount] == place->inode ? -EBUSY : 0;
+    return place->inode->disk != disk || disk->mounts[place->inode->mount] == place->inode ? -EBUSY
+                                                                                           : 0;
 }
 
 static bool has_files(struct disk *disk, struct inode *inode)
@@ -215,6 +220,6 @@ long disk_rename(struct disk *disk, const struct place *from, const struct place
     disk_hold(to->inode);
     set_name(disk, to, from->inode);
     set_name(disk, from, swaps ? to->inode : NULL);
-    disk_drop(disk, to->inode);
+    disk_drop(to->inode);
     return 0;
 }

@@ -199,7 +199,7 @@ uint32_t power_cut(struct disk *disk)
         disk_hold(inode);
         draw_survivors(disk, inode);
         next = LIST_NEXT(inode, of_dirty);
-        disk_drop(disk, inode);
+        disk_drop(inode);
     }
     uint32_t lost = journal_cut_power(disk);
     tell_rest(disk, "undid", "changes of names");
@@ -212,8 +212,6 @@ uint32_t power_cut(struct disk *disk)
         }
     }
     tell_rest(disk, "damaged", "files");
-    disk_clear(disk, disk->mounts[MOUNT_SHM]);
-    disk_clear(disk, disk->mounts[MOUNT_RUN]);
     return lost;
 }
 

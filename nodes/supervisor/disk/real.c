@@ -5,6 +5,7 @@
 #include "nodes/supervisor/machine.h"
 
 #define INSTALLED_S 1735689600 /* 2025-01-01: the time of real files, unless they are mounted. */
+#define BUILT_S (INSTALLED_S - 86400)
 
 static machine_file_fn watcher;
 static void *watcher_context;
@@ -41,14 +42,36 @@ static bool real_path(const struct inode *folder, const char *name, char path[PA
                                     strcmp(folder->real, "/") ? folder->real : "", name) < PATH_MAX;
 }
 
+static bool is_library(const char *real)
+{
+    return strstr(real, "/lib/python") || strstr(real, "/lib64/python");
+}
+
+/* What earlier runs have left in a checkout must not change the next one. */
+static bool is_leftover(const char *real, const char *name)
+{
+    char mark[PATH_MAX + sizeof MACHINE_HIDING_MARK];
+    (void)snprintf(mark, sizeof mark, "%s/" MACHINE_HIDING_MARK, real);
+    return (strcmp(name, "__pycache__") == 0 && !is_library(real)) ||
+           strcmp(name, ".pytest_cache") == 0 || access(mark, F_OK) == 0;
+}
+
 struct inode *real_child(struct disk *disk, const struct inode *folder, const char *name)
 {
     char real[PATH_MAX];
-    struct inode *inode = real_path(folder, name, real) ? disk_real_inode(disk, real, false) : NULL;
+    const bool shows =
+        real_path(folder, name, real) && !(folder->is_project && is_leftover(real, name));
+    struct inode *inode = shows ? disk_real_inode(disk, real, false) : NULL;
     if (inode) {
         inode->is_open = folder->is_open;
         inode->is_mounted = folder->is_mounted;
-        inode->accessed = inode->modified = inode->changed = inode->born = folder->born;
+        inode->is_project = folder->is_project;
+        inode->born = folder->born;
+        /* What was built looks older than its sources, or a stale binary would be tested. */
+        if (folder->is_project && (strcmp(name, "target") == 0 || strcmp(name, "build") == 0)) {
+            inode->born.tv_sec = BUILT_S;
+        }
+        inode->accessed = inode->modified = inode->changed = inode->born;
     }
     return inode;
 }
@@ -83,8 +106,7 @@ static void redate_python_cache(const char *real, uint8_t *data, size_t size_byt
         uint32_t magic, flags, time_s;
     } header;
     const char *folder = strstr(real, caches);
-    if (!folder || size_bytes < sizeof header ||
-        (!strstr(real, "/lib/python") && !strstr(real, "/lib64/python"))) {
+    if (!folder || size_bytes < sizeof header || !is_library(real)) {
         return;
     }
     const char *name = folder + strlen(caches);
@@ -103,7 +125,7 @@ static void redate_python_cache(const char *real, uint8_t *data, size_t size_byt
 long real_read(const struct inode *inode, uint64_t offset, void *data, size_t size_bytes)
 {
     const ssize_t got = pread(inode->file, data, size_bytes, (off_t)offset);
-    if (got > 0 && offset == 0 && inode->real && !inode->is_mounted) {
+    if (got > 0 && offset == 0 && inode->real && inode->born.tv_sec == INSTALLED_S) {
         redate_python_cache(inode->real, data, (size_t)got);
     }
     return got < 0 ? -errno : got;
@@ -123,7 +145,7 @@ long real_create(struct disk *disk, struct place *place, mode_t mode, const char
         errno != EEXIST) {
         return -errno;
     }
-    place->inode = disk_child(disk, place->folder, place->name);
+    place->inode = disk_child(place->folder, place->name);
     return place->inode ? 0 : -ENOENT;
 }
 

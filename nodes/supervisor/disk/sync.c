@@ -188,7 +188,12 @@ static void finish_file(struct disk *disk, struct inode *inode, const struct syn
 void disk_finish_sync(struct disk *disk, struct inode *inode, const struct sync *sync, bool ok)
 {
     const bool lies = ok && disk_chance(disk, knobs_of(disk)->lie_ppm);
-    disk->failed |= !ok;
+    disk->host->failed |= !ok;
+    for (const struct mounted *each = disk->own.next; each && !inode; each = each->next) {
+        struct sync all = {.span = SPAN_ALL};
+        (void)disk_begin_sync(each->disk, NULL, &all);
+        disk_finish_sync(each->disk, NULL, &all, ok);
+    }
     if (!inode && !lies) {
         journal_commit(disk, sync->order);
     }
@@ -237,6 +242,9 @@ void disk_write_back(struct disk *disk)
 {
     const uint64_t now_ns = sim_monotonic_ns(disk->env);
     const bool is_urgent = disk->change_bytes > CHANGE_BYTES_MAX;
+    for (const struct mounted *each = disk->own.next; each; each = each->next) {
+        disk_write_back(each->disk);
+    }
     journal_commit_old(disk);
     if (!is_urgent && now_ns - disk->written_back_ns < WRITE_BACK_EVERY_NS) {
         return;
@@ -250,6 +258,6 @@ void disk_write_back(struct disk *disk)
             inode->is_dirty = false;
             LIST_REMOVE(inode, of_dirty);
         }
-        disk_drop(disk, inode);
+        disk_drop(inode);
     }
 }

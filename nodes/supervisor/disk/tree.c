@@ -12,7 +12,8 @@
 struct inode *inode_add(struct disk *disk, mode_t mode)
 {
     struct inode *inode = disk_alloc(sizeof *inode);
-    *inode = (struct inode){.mode = mode,
+    *inode = (struct inode){.disk = disk,
+                            .mode = mode,
                             .user = DISK_OWNER,
                             .group = DISK_OWNER,
                             .mount = MOUNT_SHM,
@@ -38,10 +39,10 @@ void disk_hold(struct inode *inode)
     }
 }
 
-void disk_drop(struct disk *disk, struct inode *inode)
+void disk_drop(struct inode *inode)
 {
     if (inode && --inode->holds == 0 && inode->names == 0 && !S_ISDIR(inode->mode)) {
-        inode_free(disk, inode);
+        inode_free(inode->disk, inode);
     }
 }
 
@@ -179,7 +180,7 @@ static void unname_inode(struct disk *disk, struct inode *inode, struct inode *f
         inode->names--;
         folder->folder_count -= S_ISDIR(inode->mode);
         disk_recount(disk, inode);
-        disk_drop(disk, inode);
+        disk_drop(inode);
     }
 }
 
@@ -212,7 +213,7 @@ void disk_clear(struct disk *disk, struct inode *folder)
     folder->entry_count = folder->bucket_bits = 0;
 }
 
-struct inode *disk_child(struct disk *disk, struct inode *folder, const char *name)
+struct inode *disk_child(struct inode *folder, const char *name)
 {
     if (strcmp(name, ".") == 0) {
         return folder;
@@ -220,9 +221,11 @@ struct inode *disk_child(struct disk *disk, struct inode *folder, const char *na
     if (strcmp(name, "..") == 0) {
         return folder->parent ? folder->parent : folder;
     }
+    struct disk *disk = folder->disk;
     const struct entry *entry = find_entry(disk, folder, name);
     if (entry) {
-        return entry->inode;
+        struct inode *root = volume_at(folder, name);
+        return root ? root : entry->inode;
     }
     struct inode *inode = real_child(disk, folder, name);
     if (inode) {
@@ -236,7 +239,7 @@ static void list_real(struct disk *disk, struct inode *folder)
     struct dirent **names = NULL;
     const int count = scandir(folder->real, &names, NULL, alphasort);
     for (int i = 0; i < count; i++) {
-        (void)disk_child(disk, folder, names[i]->d_name);
+        (void)disk_child(folder, names[i]->d_name);
         free(names[i]);
     }
     free(names);

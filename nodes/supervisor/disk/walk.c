@@ -60,7 +60,7 @@ static long look_up(const struct walk *walk, struct inode *folder, const char *n
     if (!ascends && strcmp(place->name, ".") != 0) {
         refresh(walk, folder, place->name);
     }
-    place->inode = disk_child(walk->disk, folder, place->name);
+    place->inode = disk_child(folder, place->name);
     if (place->inode && S_ISLNK(place->inode->mode)) {
         refresh(walk, place->inode, NULL);
     }
@@ -144,25 +144,44 @@ void disk_path(const struct inode *inode, char path[PATH_MAX])
     (void)disk_path_below(NULL, inode, path);
 }
 
-void disk_place(struct disk *disk, const char *path, struct inode *inode)
+/* Create the folders above a path. Returns the last one, and the name in it. */
+static struct inode *make_folders(struct disk *disk, const char *path, char name[NAME_MAX + 1])
 {
     struct inode *folder = disk->root;
-    char name[NAME_MAX + 1];
     for (;;) {
         path += strspn(path, "/");
         const size_t length = strcspn(path, "/");
-        (void)snprintf(name, sizeof name, "%.*s", (int)length, path);
+        (void)snprintf(name, NAME_MAX + 1, "%.*s", (int)length, path);
         path += length;
         if (path[strspn(path, "/")] == '\0') {
-            disk_set_entry(disk, folder, name, inode);
-            return;
+            return folder;
         }
         struct place next;
         if (disk_walk(disk, folder, name, true, &next) != 0 || !next.inode ||
             !S_ISDIR(next.inode->mode)) {
-            next.inode = disk_new_inode(disk, S_IFDIR | 0755);
-            disk_set_entry(disk, folder, name, next.inode);
+            next.inode = disk_new_inode(folder->disk, S_IFDIR | 0755);
+            disk_set_entry(folder->disk, folder, name, next.inode);
         }
         folder = next.inode;
     }
+}
+
+void disk_place(struct disk *disk, const char *path, struct inode *inode)
+{
+    char name[NAME_MAX + 1];
+    struct inode *folder = make_folders(disk, path, name);
+    disk_set_entry(disk, folder, name, inode);
+}
+
+struct inode *disk_make(struct disk *disk, const char *path, mode_t type)
+{
+    char name[NAME_MAX + 1];
+    struct inode *folder = make_folders(disk, path, name);
+    struct place place;
+    if (disk_walk(disk, disk->root, path, true, &place) == 0 && place.inode) {
+        return NULL;
+    }
+    struct inode *inode = disk_new_inode(folder->disk, type | 0755);
+    disk_set_entry(folder->disk, folder, name, inode);
+    return inode;
 }

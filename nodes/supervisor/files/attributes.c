@@ -16,6 +16,12 @@ static long find(struct thread *t, bool of_file, int flags, struct inode **inode
     return path_inode(t, at_of(t, t->arguments), flags, inode);
 }
 
+static long find_to_change(struct thread *t, bool of_file, int flags, struct inode **inode)
+{
+    const long error = find(t, of_file, flags, inode);
+    return !error && *inode && (*inode)->disk->read_only ? -EROFS : error;
+}
+
 static long note_change(struct thread *t, struct inode *inode)
 {
     inode->changed = disk_time(t->machine->disk);
@@ -28,8 +34,8 @@ static long on_chmod(struct thread *t)
     const struct credentials *user = &t->process->user;
     const uint64_t *rest = at_of(t, t->arguments).rest;
     struct inode *inode;
-    const long error =
-        find(t, t->call == SYS_fchmod, t->call == CALL_FCHMODAT2 ? (int)rest[1] : 0, &inode);
+    const long error = find_to_change(t, t->call == SYS_fchmod,
+                                      t->call == CALL_FCHMODAT2 ? (int)rest[1] : 0, &inode);
     if (error || !inode) {
         return error;
     }
@@ -50,7 +56,7 @@ static long on_chown(struct thread *t)
     const uid_t owner = (uid_t)at.rest[0];
     const gid_t group = (gid_t)at.rest[1];
     struct inode *inode;
-    const long error = find(t, t->call == SYS_fchown, flags, &inode);
+    const long error = find_to_change(t, t->call == SYS_fchown, flags, &inode);
     if (error || !inode) {
         return error;
     }
@@ -118,8 +124,8 @@ static long on_set_times(struct thread *t)
     if (error || (times[0].tv_nsec == UTIME_OMIT && times[1].tv_nsec == UTIME_OMIT)) {
         return error;
     }
-    error = find(t, !at.path && at.folder != AT_FDCWD,
-                 t->call == SYS_utimensat ? (int)at.rest[1] : 0, &inode);
+    error = find_to_change(t, !at.path && at.folder != AT_FDCWD,
+                           t->call == SYS_utimensat ? (int)at.rest[1] : 0, &inode);
     if (error || !inode) {
         return error;
     }
@@ -151,6 +157,9 @@ static bool begins(const char *name, const char *prefix)
 static long may_use(const struct thread *t, const struct inode *inode, const char *name, int access)
 {
     const long denied = access == W_OK ? -EPERM : -ENODATA;
+    if (access == W_OK && inode->disk->read_only) {
+        return -EROFS;
+    }
     if (begins(name, "user.")) {
         return !S_ISREG(inode->mode) && !S_ISDIR(inode->mode)   ? denied
                : disk_permits(&t->process->user, inode, access) ? 0

@@ -86,8 +86,9 @@ static long read_inode(struct thread *t, struct file *file, struct transfer *tra
     long got = TRANSFER_BYTES;
     while (t->done_bytes < transfer->size_bytes && got == TRANSFER_BYTES) {
         const size_t wanted = sim_min(transfer->size_bytes - t->done_bytes, TRANSFER_BYTES);
-        got = inode->device ? read_device(m, inode, wanted)
-                            : disk_read(m->disk, inode, offset + t->done_bytes, m->buffer, wanted);
+        got = inode->device
+                  ? read_device(m, inode, wanted)
+                  : disk_read(inode->disk, inode, offset + t->done_bytes, m->buffer, wanted);
         got = got > 0 ? transfer_give(t, transfer, m->buffer, (size_t)got) : got;
         t->done_bytes += got > 0 ? (size_t)got : 0;
     }
@@ -108,10 +109,10 @@ static long write_bytes(struct thread *t, struct inode *inode, const struct tran
     while (t->done_bytes < size_bytes && count == TRANSFER_BYTES) {
         count = transfer_take(t, transfer, size_bytes - t->done_bytes);
         count = count <= 0 ? count
-                           : disk_write(t->machine->disk, inode, offset + t->done_bytes,
+                           : disk_write(inode->disk, inode, offset + t->done_bytes,
                                         t->machine->buffer, (size_t)count);
         t->done_bytes += count > 0 ? (size_t)count : 0;
-        if (t->machine->disk->used_bytes > t->machine->memory_bytes) {
+        if (inode->disk->used_bytes > t->machine->memory_bytes) {
             break;
         }
     }
@@ -137,7 +138,7 @@ static long write_inode(struct thread *t, struct file *file, struct transfer *tr
     file->offset = transfer->offset < 0 ? span.end : file->offset;
     note_change(t, inode);
     if (flags & O_DIRECT) {
-        disk_start_writing(t->machine->disk, inode, span);
+        disk_start_writing(inode->disk, inode, span);
     }
     const struct sync sync = {.span = span, .data_only = (flags & O_SYNC) != O_SYNC};
     return flags & O_DSYNC ? sync_begin(t, inode, file, sync, count) : count;
@@ -154,7 +155,7 @@ static void close_inode(struct machine *m, struct file *file)
     locks_release(m, inode, file);
     if (inode->was_emptied && !m->halted) { /* Rule 4 of disk.h. A power cut closes nothing. */
         inode->was_emptied = false;
-        disk_start_writing(m->disk, inode, SPAN_ALL);
+        disk_start_writing(inode->disk, inode, SPAN_ALL);
     }
     if (!(file->flags & O_PATH)) {
         notify_inode(m, inode, is_writable(file) ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
@@ -164,8 +165,8 @@ static void close_inode(struct machine *m, struct file *file)
         inode->file = -1;
     }
     notify_if_gone(m, inode);
-    disk_recount(m->disk, inode);
-    disk_drop(m->disk, inode);
+    disk_recount(inode->disk, inode);
+    disk_drop(inode);
 }
 
 static long control_inode(struct thread *t, struct file *file, int command, uint64_t argument)
@@ -230,7 +231,7 @@ static long on_lseek(struct thread *t)
     }
     if (whence >= SEEK_DATA) {
         offset = offset < size_bytes
-                     ? disk_seek(t->machine->disk, file->inode, offset, whence == SEEK_DATA)
+                     ? disk_seek(file->inode->disk, file->inode, offset, whence == SEEK_DATA)
                      : UINT64_MAX;
         if (offset >= size_bytes + (whence == SEEK_HOLE)) {
             return -ENXIO;
@@ -250,8 +251,11 @@ long inode_truncate(struct thread *t, struct inode *inode, uint64_t size_bytes)
     if (size_bytes > INT64_MAX || !S_ISREG(inode->mode) || inode->generator) {
         return -EINVAL;
     }
+    if (inode->disk->read_only) {
+        return -EROFS;
+    }
     long error = size_bytes > disk_size(inode) ? check_size(t, size_bytes) : 0;
-    error = error ? error : disk_truncate(t->machine->disk, inode, size_bytes);
+    error = error ? error : disk_truncate(inode->disk, inode, size_bytes);
     if (!error) {
         note_change(t, inode);
     }
@@ -272,13 +276,13 @@ static long allocate(struct thread *t, struct inode *inode, int mode, struct spa
     const bool grows = !(mode & FALLOC_FL_KEEP_SIZE) && span.end > disk_size(inode);
     long error = grows ? check_size(t, span.end) : 0;
     if (!error && mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
-        error = disk_punch(m->disk, inode, span);
+        error = disk_punch(inode->disk, inode, span);
     }
     if (!error && !(mode & FALLOC_FL_PUNCH_HOLE)) {
         const bool fits = disk_stores(inode) || span.end - span.begin <= m->memory_bytes;
-        error = fits ? disk_reserve(m->disk, inode, span) : -ENOSPC;
+        error = fits ? disk_reserve(inode->disk, inode, span) : -ENOSPC;
     }
-    error = !error && grows ? disk_truncate(m->disk, inode, span.end) : error;
+    error = !error && grows ? disk_truncate(inode->disk, inode, span.end) : error;
     if (!error) {
         note_change(t, inode);
     }
@@ -334,7 +338,6 @@ static bool add_dirent(struct thread *t, struct file *file, const char *name,
 
 static long on_getdents(struct thread *t)
 {
-    struct disk *disk = t->machine->disk;
     struct file *file = usable_file(t);
     if (!file || !file->inode || !S_ISDIR(file->inode->mode)) {
         return file ? -ENOTDIR : -EBADF;
@@ -349,9 +352,10 @@ static long on_getdents(struct thread *t)
     }
     while (fits && file->offset < 2) {
         const char *name = file->offset ? ".." : ".";
-        fits = add_dirent(t, file, name, disk_child(disk, folder, name), file->offset);
+        fits = add_dirent(t, file, name, disk_child(folder, name), file->offset);
     }
-    for (const struct entry *entry; fits && (entry = disk_list(disk, folder, file->offset));) {
+    for (const struct entry *entry;
+         fits && (entry = disk_list(folder->disk, folder, file->offset));) {
         fits = add_dirent(t, file, entry->name, entry->inode, entry->position);
     }
     if (!fits && t->done_bytes == 0) {

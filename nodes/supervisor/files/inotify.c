@@ -6,6 +6,7 @@
 
 struct notifier {
     struct file file;
+    struct machine *machine; /* Others may change what it watches on a volume. */
     LIST_HEAD(, file_watch) watches;
     int ids;
     struct bytes queue;
@@ -42,7 +43,8 @@ static void enqueue(struct machine *m, const struct file_watch *watch, uint32_t 
         bytes_append(&n->queue, event, size_bytes);
         n->last_bytes = size_bytes;
         n->event_count++;
-        file_announce(m, &n->file, true, false);
+        file_announce(n->machine, &n->file, true, false);
+        machines_wake(m, watch->inode);
     }
 }
 
@@ -53,7 +55,7 @@ static void remove_watch(struct machine *m, struct file_watch *watch)
     }
     LIST_REMOVE(watch, of_inode);
     LIST_REMOVE(watch, of_notifier);
-    disk_drop(m->disk, watch->inode);
+    disk_drop(watch->inode);
     free(watch);
 }
 
@@ -151,8 +153,9 @@ static long on_init(struct thread *t)
     if (flags & ~(IN_NONBLOCK | IN_CLOEXEC)) {
         return -EINVAL;
     }
-    return descriptor_add(t, file_new(t->machine, &notifier_type, sizeof(struct notifier), flags),
-                          0, flags & IN_CLOEXEC);
+    struct notifier *n = file_new(t->machine, &notifier_type, sizeof *n, flags);
+    n->machine = t->machine;
+    return descriptor_add(t, &n->file, 0, flags & IN_CLOEXEC);
 }
 
 static long set_watch(struct notifier *n, struct inode *inode, uint32_t mask)

@@ -44,6 +44,7 @@ static void unlock(struct machine *m, struct inode *inode, const struct lock *ra
             add_lock(link, behind);
         }
         m->changed = true;
+        machines_wake(m, inode);
     }
 }
 

@@ -9,7 +9,7 @@
 long memory_map(struct thread *t, struct inode *inode, int access, uint64_t a[6])
 {
     struct machine *m = t->machine;
-    const int own = disk_file(m->disk, inode, false);
+    const int own = disk_file(inode->disk, inode, false);
     if (own == -ENOMEM) {
         notice_limit(m, t->process->program, "maps more files than this computer allows");
     }
@@ -45,7 +45,7 @@ static long on_mmap(struct thread *t)
     }
     const long address = memory_map(t, file->inode, file->flags & O_ACCMODE, a);
     if (address >= 0 && a[3] & MAP_SHARED && is_writable(file)) {
-        disk_note_mapping(t->machine->disk, file->inode,
+        disk_note_mapping(file->inode->disk, file->inode,
                           a[2] & PROT_WRITE ? MAPPED_WRITABLE : MAPPED_READABLE);
         file->inode->mapper = file->number;
     }
@@ -100,7 +100,7 @@ long seal_control(struct thread *t, struct file *file, int command, uint64_t arg
         return -EPERM;
     }
     /* The real kernel knows the mappings, and guards against new ones. */
-    if (fcntl(disk_file(t->machine->disk, inode, true), F_ADD_SEALS, (int)argument) != 0) {
+    if (fcntl(disk_file(inode->disk, inode, true), F_ADD_SEALS, (int)argument) != 0) {
         return -errno;
     }
     inode->seals |= (uint32_t)argument;

@@ -29,6 +29,9 @@ static long may_open(const struct credentials *user, const struct inode *inode, 
     if (S_ISDIR(inode->mode) && (access_of(flags) & W_OK || flags & O_CREAT)) {
         return -EISDIR;
     }
+    if (S_ISREG(inode->mode) && access_of(flags) & W_OK && inode->disk->read_only) {
+        return -EROFS;
+    }
     if (!disk_permits(user, inode, access_of(flags))) {
         return -EACCES;
     }
@@ -44,7 +47,7 @@ static long open_inode(struct thread *t, struct inode *inode, int flags)
         return pipe_open(t, inode, flags);
     }
     if (S_ISREG(inode->mode)) {
-        long error = disk_open(t->machine->disk, inode, access_of(flags) & W_OK);
+        long error = disk_open(inode->disk, inode, access_of(flags) & W_OK);
         if (error == -EMFILE || error == -ENFILE) {
             notice_limit(t->machine, t->process->program,
                          "opens more real files than this computer allows");
@@ -66,10 +69,10 @@ static long open_nameless(struct thread *t, const struct inode *folder, int flag
     if (!disk_permits(&t->process->user, folder, W_OK | X_OK)) {
         return -EACCES;
     }
-    if (folder->is_open) {
-        return -EOPNOTSUPP;
+    if (folder->is_open || folder->disk->read_only) {
+        return folder->is_open ? -EOPNOTSUPP : -EROFS;
     }
-    struct inode *inode = disk_new_inode_in(t->machine->disk, folder, &t->process->user, mode);
+    struct inode *inode = disk_new_inode_in(folder->disk, folder, &t->process->user, mode);
     inode->is_linkable = !(flags & O_EXCL);
     return add_file(t, inode, flags);
 }
@@ -80,7 +83,7 @@ static long open_place(struct thread *t, struct place *place, int flags, mode_t 
         return -EISDIR;
     }
     if (flags & O_CREAT && (flags & O_EXCL || !place->inode)) {
-        const long error = disk_create(t->machine->disk, place, mode, NULL);
+        const long error = disk_create(place->folder->disk, place, mode, NULL);
         if (error) {
             return error;
         }

@@ -133,8 +133,8 @@ static long create(struct thread *t, struct at at, mode_t mode, const char *targ
     struct place place;
     long error = path_find(t, at.folder, at.path, false, &place);
     error = error ? error
-                  : disk_create(t->machine->disk, &place, target ? mode : mode & ~t->process->umask,
-                                target);
+                  : disk_create(place.folder->disk, &place,
+                                target ? mode : mode & ~t->process->umask, target);
     if (!error) {
         place.inode->device = S_ISCHR(mode) || S_ISBLK(mode) ? (uint32_t)at.rest[1] : 0;
         notify_name(t->machine, &place, IN_CREATE, 0);
@@ -188,12 +188,12 @@ static long on_remove(struct thread *t)
         return error;
     }
     disk_hold(place.inode);
-    error = disk_remove(t->machine->disk, &place, flags);
+    error = disk_remove(place.folder->disk, &place, flags);
     if (!error) {
         notify_unlinked(t->machine, place.inode);
         notify_name(t->machine, &place, IN_DELETE, 0);
     }
-    disk_drop(t->machine->disk, place.inode);
+    disk_drop(place.inode);
     return error;
 }
 
@@ -220,13 +220,13 @@ static long on_link(struct thread *t)
     const uint32_t mount = inode->mount;
     disk_hold(inode); /* The second walk may run a generator. */
     error = path_find(t, new.folder, new.path, false, &to);
-    error = error ? error : disk_link(t->machine->disk, &to, inode);
+    error = error ? error : disk_link(to.folder->disk, &to, inode);
     if (!error) {
         report_crossing(t, mount, &to);
         notify_self(t->machine, inode, IN_ATTRIB);
         notify_name(t->machine, &to, IN_CREATE, 0);
     }
-    disk_drop(t->machine->disk, inode);
+    disk_drop(inode);
     return error;
 }
 
@@ -242,7 +242,7 @@ static void notify_move(struct machine *m, const struct place *from, struct plac
 static long move(struct thread *t, const struct place *from, const struct place *to, unsigned flags)
 {
     disk_hold(to->inode);
-    const long error = disk_rename(t->machine->disk, from, to, flags);
+    const long error = disk_rename(from->folder->disk, from, to, flags);
     if (!error && from->inode != to->inode) {
         report_crossing(t, from->folder->mount, to);
         notify_move(t->machine, from, *to);
@@ -252,7 +252,7 @@ static long move(struct thread *t, const struct place *from, const struct place 
             notify_unlinked(t->machine, to->inode);
         }
     }
-    disk_drop(t->machine->disk, to->inode);
+    disk_drop(to->inode);
     return error;
 }
 
@@ -274,7 +274,7 @@ static long on_rename(struct thread *t)
     disk_hold(from.inode);
     error = path_find(t, new.folder, new.path, false, &to);
     error = error ? error : move(t, &from, &to, flags);
-    disk_drop(t->machine->disk, from.inode);
+    disk_drop(from.inode);
     return error;
 }
 

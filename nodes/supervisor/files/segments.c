@@ -59,7 +59,7 @@ static long segment_new(struct thread *t, key_t key, uint64_t size_bytes, int fl
     }
     struct file *file = memory_file(t);
     file->references++;
-    const long error = disk_truncate(m->disk, file->inode, size_bytes);
+    const long error = disk_truncate(file->inode->disk, file->inode, size_bytes);
     if (error < 0) {
         file_release(m, file);
         return error;

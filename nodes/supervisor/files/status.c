@@ -64,7 +64,7 @@ static long find_status(struct thread *t, struct at at, int flags, struct stat *
     }
     inode_status(*inode, status);
     if (!guest_cures(CURE_FILE_STATUS) && S_ISREG(status->st_mode)) {
-        (void)fstat(disk_file(t->machine->disk, *inode, false), status);
+        (void)fstat(disk_file((*inode)->disk, *inode, false), status);
     }
     return 0;
 }
@@ -141,7 +141,7 @@ static long on_statfs(struct thread *t)
                                                           : PIPEFS_MAGIC;
     if (status.f_type == EXT4_SUPER_MAGIC) {
         status.f_blocks = disk_capacity_bytes(m->disk) / DISK_PAGE;
-        status.f_bfree = disk_free_bytes(m->disk) / DISK_PAGE;
+        status.f_bfree = disk_free_bytes(inode->disk) / DISK_PAGE;
     } else if (status.f_type == TMPFS_MAGIC) {
         status.f_blocks = m->memory_bytes / DISK_PAGE;
         status.f_bfree =
@@ -168,6 +168,9 @@ static long on_access(struct thread *t)
     const long error = access & ~(R_OK | W_OK | X_OK)
                            ? -EINVAL
                            : path_inode_as(walk, at, flags & ~AT_EACCESS, &inode);
+    if (!error && inode && access & W_OK && inode->disk->read_only) {
+        return -EROFS;
+    }
     return error ? error : !inode || disk_permits(&user, inode, access) ? 0 : -EACCES;
 }
 

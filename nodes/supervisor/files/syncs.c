@@ -19,12 +19,13 @@ long sync_begin(struct thread *t, struct inode *inode, struct file *file, struct
         file_release(m, held);
     }
     disk_hold(inode);
-    disk_drop(m->disk, t->synced);
+    disk_drop(t->synced);
     t->synced = inode;
     t->sync = sync;
     t->result = result;
     t->sync_token = ++m->order;
-    sim_outside_sync(m->env, t->sync_token, disk_begin_sync(m->disk, inode, &t->sync));
+    sim_outside_sync(m->env, t->sync_token,
+                     disk_begin_sync(inode ? inode->disk : m->disk, inode, &t->sync));
     return call_wait(t, WAIT_SYNC);
 }
 
@@ -53,9 +54,12 @@ static struct file *mapper_of(const struct process *process, const struct inode 
 
 static struct inode *mapped_inode(const struct disk *disk, const struct region *region)
 {
-    struct inode *inode = LIST_FIRST(&disk->dirty);
-    while (inode && !region_shows(region, inode)) {
-        inode = LIST_NEXT(inode, of_dirty);
+    struct inode *inode = NULL;
+    for (const struct mounted *each = &disk->own; each && !inode; each = each->next) {
+        inode = LIST_FIRST(&each->disk->dirty);
+        while (inode && !region_shows(region, inode)) {
+            inode = LIST_NEXT(inode, of_dirty);
+        }
     }
     return inode;
 }
@@ -94,7 +98,7 @@ void sync_finish(struct machine *m, uint64_t token, bool ok)
         if (t->wait != WAIT_SYNC || t->sync_token != token) {
             continue;
         }
-        disk_finish_sync(m->disk, t->synced, &t->sync, ok);
+        disk_finish_sync(t->synced ? t->synced->disk : m->disk, t->synced, &t->sync, ok);
         const bool fails = take_error(m->disk, t->file) || (!ok && t->call != SYS_sync);
         const long result = fails ? -EIO : t->call == SYS_msync ? sync_next_mapping(t) : t->result;
         if (result != CALL_WAITS) {
@@ -135,7 +139,7 @@ static long on_sync_file_range(struct thread *t)
         return -ESPIPE;
     }
     if (flags & SYNC_FILE_RANGE_WRITE) {
-        disk_start_writing(t->machine->disk, file->inode,
+        disk_start_writing(file->inode->disk, file->inode,
                            (struct span){a[1], a[2] ? a[1] + a[2] : UINT64_MAX});
     }
     return flags & waits && take_error(t->machine->disk, file) ? -EIO : 0;
@@ -150,7 +154,7 @@ static long on_advise(struct thread *t)
         return !file ? -EBADF : t->call == SYS_readahead ? -EINVAL : -ESPIPE;
     }
     if (advice == POSIX_FADV_DONTNEED && file->inode) {
-        disk_evict(t->machine->disk, file->inode);
+        disk_evict(file->inode->disk, file->inode);
     }
     return advice > POSIX_FADV_NOREUSE || t->arguments[2] > INT64_MAX ? -EINVAL : 0;
 }

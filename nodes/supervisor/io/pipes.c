@@ -169,7 +169,7 @@ static void close_pipe(struct machine *m, struct file *file)
         free(pipe);
     }
     locks_release(m, file->inode, file);
-    disk_drop(m->disk, file->inode);
+    disk_drop(file->inode);
 }
 
 static const struct file_type pipe_type = {.mode = S_IFIFO,

@@ -10,6 +10,7 @@
 struct name inet_name(const struct socket *s, struct endpoint endpoint)
 {
     struct name name = {.size_bytes = s->family == AF_INET ? sizeof name.in : sizeof name.in6};
+    endpoint = forward_shown(s, endpoint);
     name.family = (sa_family_t)s->family;
     name.in.sin_port = htons(endpoint.port);
     if (s->family == AF_INET) {
@@ -135,7 +136,7 @@ void inet_disconnect(struct socket *s)
 
 /* ---- Routes -------------------------------------------------------------------------------- */
 
-long inet_destination(const struct socket *s, const struct name *name, struct endpoint *to)
+long inet_destination(struct socket *s, const struct name *name, struct endpoint *to)
 {
     const long error = parse(!s->tcp && name->family == AF_INET ? AF_INET : s->family, name, to);
     if (error) {
@@ -147,6 +148,7 @@ long inet_destination(const struct socket *s, const struct name *name, struct en
                           ? s->bound_address
                           : address_loopback(own_v4 || address_is_v4(to->address));
     }
+    forward_destination(s, to);
     if (address_is_v4(to->address)) {
         return OPTION(s, IPV6_V6ONLY) ? -ENETUNREACH : 0;
     }
@@ -164,6 +166,7 @@ long inet_route(const struct thread *t, const struct socket *s, struct in6_addr 
             call_uses(
                 t, "the address %s",
                 inet_ntop(v4 ? AF_INET : AF_INET6, &to.s6_addr32[v4 ? 3 : 0], text, sizeof text));
+            notice_lack(t->machine, text);
         }
         return node == SIM_NOBODY ? -ENETUNREACH : -EHOSTUNREACH;
     }

@@ -1,6 +1,7 @@
 supervisor_sources += files(
   'address.c',
   'envelope.c',
+  'forward.c',
   'inet.c',
   'messages.c',
   'netlink.c',

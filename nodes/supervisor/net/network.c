@@ -204,7 +204,7 @@ void network_send(struct network *n, uint32_t node, enum sim_packet_class class,
         looped->packet.data = memcpy(looped->data, data, packet->size_bytes);
         *(n->looped ? &n->last_looped->next : &n->looped) = looped;
         n->last_looped = looped;
-    } else if (node != SIM_NOBODY) {
+    } else if (node != SIM_NOBODY && !sim_node_set_has(&n->hidden, node)) {
         static uint8_t bytes[TCP_HEADER_BYTES + PACKET_BYTES_MAX];
         encode(packet, bytes);
         memcpy(bytes + header_bytes(packet->kind), data, packet->size_bytes);

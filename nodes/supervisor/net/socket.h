@@ -16,6 +16,7 @@
 
 #include "nodes/supervisor/net/address.h"
 #include "sim/net/stack.h"
+#include "sim/world/check.h"
 
 #define SOCKET_BUFFER_BYTES 212992 /* Linux's net.core.rmem_default, and its like. */
 #define SOCKET_GROUPS_MAX 20       /* net.ipv4.igmp_max_memberships */
@@ -94,6 +95,9 @@ struct socket {
     struct network *network;
     const struct protocol *protocol;
     struct file *file; /* NULL: not yet accepted, or closed. */
+    struct {
+        struct endpoint shown, real;
+    } forwarded; /* Its last destination that was a published port. */
     int family;
     int type;
     int state;         /* TCP_*. Other protocols use CLOSE, LISTEN and ESTABLISHED. */
@@ -154,6 +158,7 @@ struct network {
     struct socket *discarded;
     struct looped *looped; /* Packets to the node itself. */
     struct looped *last_looped;
+    struct sim_node_set hidden; /* They share no network with this node. */
     uint32_t next_port;
     uint32_t passed_files; /* In envelopes. */
     uint32_t strays;       /* Packets to addresses outside the simulation. */
@@ -253,6 +258,14 @@ void envelope_put(struct thread *t, const struct socket *s, const struct envelop
 void envelope_copy(struct network *n, struct envelope *to, const struct envelope *from);
 void envelope_release(struct network *n, struct envelope *envelope);
 
+/* ---- forward.c ----------------------------------------------------------------------------- */
+
+void forward_destination(struct socket *s, struct endpoint *to);
+struct endpoint forward_shown(const struct socket *s,
+                              struct endpoint endpoint); /* To its program. */
+/* No socket takes this datagram. If it looks up a name, tell notice_lack(). */
+void forward_note_query(const struct network *n, const struct packet *p);
+
 /* ---- inet.c -------------------------------------------------------------------------------- */
 
 struct name inet_name(const struct socket *s, struct endpoint endpoint);
@@ -260,7 +273,7 @@ long inet_bind(struct thread *t, struct socket *s, const struct name *name);
 /* Give the socket a free port, unless it has one. A connection to `to` may share it with others. */
 bool inet_take_port(struct socket *s, const struct endpoint *to);
 bool inet_conflicts(const struct socket *s, struct endpoint at);
-long inet_destination(const struct socket *s, const struct name *name, struct endpoint *to);
+long inet_destination(struct socket *s, const struct name *name, struct endpoint *to);
 /* The node to which the socket sends for an address, or -errno. */
 long inet_route(const struct thread *t, const struct socket *s, struct in6_addr to);
 struct in6_addr inet_source(const struct socket *s, struct in6_addr to);

@@ -106,6 +106,7 @@ void udp_input(struct network *n, const struct packet *packet)
     } else if (s) {
         on_unreachable(s, packet);
     } else if (packet->kind == PACKET_DATAGRAM) {
+        forward_note_query(n, packet);
         network_send(n, address_node(n->env, packet->from.address), SIM_PACKET_DATAGRAM,
                      &(struct packet){.kind = PACKET_UNREACHABLE,
                                       .from = packet->to,

@@ -52,6 +52,9 @@ static struct socket *find(struct thread *t, const struct socket *s, const struc
         return NULL;
     }
     struct socket *found = bound_to(s, name, place.inode);
+    if (!found && place.inode && place.inode->disk->users > 1) {
+        call_uses(t, "a Unix socket of another node");
+    }
     *error = found ? -EPROTOTYPE : -ECONNREFUSED;
     return found && found->type == s->type ? found : NULL;
 }
@@ -74,8 +77,8 @@ static long create_file(struct thread *t, struct socket *s, const char *path)
     if (error || place.inode) {
         return error ? error : -EADDRINUSE;
     }
-    error =
-        disk_create(t->machine->disk, &place, S_IFSOCK | (ACCESSPERMS & ~t->process->umask), NULL);
+    error = disk_create(place.folder->disk, &place, S_IFSOCK | (ACCESSPERMS & ~t->process->umask),
+                        NULL);
     s->name_inode = error ? 0 : place.inode->number;
     return error;
 }

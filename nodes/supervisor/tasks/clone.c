@@ -60,7 +60,7 @@ void process_begin_program(struct thread *t, struct inode *binary, const char *n
         *action = (struct action){.handler = action->handler == (uintptr_t)SIG_IGN};
     }
     disk_hold(binary);
-    disk_drop(t->machine->disk, process->executable);
+    disk_drop(process->executable);
     process->executable = binary;
     (void)snprintf(t->name, sizeof t->name, "%s", basename(name));
     t->clear_id_at = t->traits.rseq_at = t->traits.robust_list_at = 0;

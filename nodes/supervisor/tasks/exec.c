@@ -57,7 +57,7 @@ static int open_executable(const struct thread *t, struct inode *inode)
         return -ENOENT;
     }
     return S_ISREG(inode->mode) && disk_permits(&t->process->user, inode, X_OK)
-               ? disk_file(t->machine->disk, inode, false)
+               ? disk_file(inode->disk, inode, false)
                : -EACCES;
 }
 

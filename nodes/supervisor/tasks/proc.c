@@ -105,7 +105,7 @@ static size_t generate(const struct subject *s, char **text)
 
 static void remove_entry(struct disk *disk, struct inode *folder, const char *name)
 {
-    struct inode *old = folder ? disk_child(disk, folder, name) : NULL;
+    struct inode *old = folder ? disk_child(folder, name) : NULL;
     if (old) {
         disk_clear(disk, old);
         disk_set_entry(disk, folder, name, NULL);
@@ -123,7 +123,7 @@ static void update_entry(struct subject s, struct inode *folder, const char *nam
         remove_entry(disk, folder, name);
         return;
     }
-    struct inode *inode = disk_child(disk, folder, name);
+    struct inode *inode = disk_child(folder, name);
     if (!inode) {
         inode = disk_new_inode(disk, s.is_folder      ? S_IFDIR | 0555
                                      : s.row->is_link ? S_IFLNK | 0777
@@ -217,9 +217,9 @@ void proc_forget(struct machine *m, const struct process *process, int id)
 {
     char name[NAME_MAX];
     (void)snprintf(name, sizeof name, "%d", process->id);
-    struct inode *own = disk_child(m->disk, m->tasks.proc, name);
+    struct inode *own = disk_child(m->tasks.proc, name);
     (void)snprintf(name, sizeof name, "%d", id);
-    remove_entry(m->disk, own ? disk_child(m->disk, own, "task") : NULL, name);
+    remove_entry(m->disk, own ? disk_child(own, "task") : NULL, name);
     remove_entry(m->disk, m->tasks.proc, name);
 }
 
@@ -270,7 +270,7 @@ static void close_text(struct machine *m, struct file *file)
 {
     free(((struct text_file *)file)->text);
     locks_release(m, file->inode, file);
-    disk_drop(m->disk, file->inode);
+    disk_drop(file->inode);
 }
 
 static long open_text(struct thread *t, struct inode *inode, int flags)
@@ -311,9 +311,9 @@ static const struct generator texts = {.open = open_text};
 void proc_attach(struct machine *m)
 {
     static const struct generator nameless = {.open = open_nameless};
-    m->tasks.proc = disk_child(m->disk, m->disk->root, "proc");
+    m->tasks.proc = disk_child(m->disk->root, "proc");
     m->tasks.proc->generator = &folders;
-    disk_child(m->disk, m->disk->root, "sys")->generator = &folders;
+    disk_child(m->disk->root, "sys")->generator = &folders;
     m->tasks.nameless = disk_new_inode(m->disk, S_IFIFO);
     m->tasks.nameless->generator = &nameless;
     disk_hold(m->tasks.nameless);

@@ -42,9 +42,12 @@ static bool shows(const struct real_region *region, const struct inode *inode)
 
 static struct inode *inode_of(const struct disk *disk, const struct real_region *region)
 {
-    struct inode *inode = region->file_number ? LIST_FIRST(&disk->inodes) : NULL;
-    while (inode && !(S_ISREG(inode->mode) && shows(region, inode))) {
-        inode = LIST_NEXT(inode, of_disk);
+    struct inode *inode = NULL;
+    for (const struct mounted *each = &disk->own; each && !inode; each = each->next) {
+        inode = region->file_number ? LIST_FIRST(&each->disk->inodes) : NULL;
+        while (inode && !(S_ISREG(inode->mode) && shows(region, inode))) {
+            inode = LIST_NEXT(inode, of_disk);
+        }
     }
     return inode;
 }

@@ -184,7 +184,7 @@ void process_end(struct machine *m, struct process *process, int status)
     }
     alarms_forget(m, process);
     ipc_undo(m, process);
-    disk_drop(m->disk, process->executable);
+    disk_drop(process->executable);
     terminal_leave(m, process->id);
     leave_children(m, process);
     process_leave_vfork(m, process);

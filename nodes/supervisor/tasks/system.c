@@ -17,7 +17,7 @@ void tasks_halt(struct machine *m)
 {
     terminals_settle(m);
     ipc_release(m);
-    disk_drop(m->disk, m->tasks.nameless);
+    disk_drop(m->tasks.nameless);
 }
 
 void random_fill(struct machine *m, uint8_t *data, size_t size_bytes)

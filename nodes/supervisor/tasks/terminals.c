@@ -98,7 +98,7 @@ void terminals_settle(struct machine *m)
             continue;
         }
         *link = terminal->next;
-        disk_drop(m->disk, terminal->inode);
+        disk_drop(terminal->inode);
         free(terminal->shown.data);
         free(terminal);
     }
@@ -383,7 +383,7 @@ static void close_terminal(struct machine *m, struct file *file)
     }
     announce(m, terminal);
     locks_release(m, file->inode, file);
-    disk_drop(m->disk, file->inode);
+    disk_drop(file->inode);
 }
 
 static long add_file(struct thread *t, struct terminal *terminal, struct inode *inode, int flags)

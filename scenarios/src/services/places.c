@@ -8,6 +8,8 @@
 
 #define DNS_NAME_MAX 253
 
+enum volume_type { VOLUME_BIND, VOLUME_NAMED, VOLUME_TMPFS };
+
 /* ---- Files --------------------------------------------------------------------------------- */
 
 static const char *checkout_of(const struct service_load *s, const char *folder)
@@ -74,7 +76,7 @@ static const char *bind_source(const struct service_load *s, const struct json_a
 }
 
 static void load_volume(const struct service_load *s, const struct json_at *at,
-                        struct service_volume *volume)
+                        struct machine_volume *volume)
 {
     struct json_at member = json_member(at, "read_only");
     if (member.json) {
@@ -82,18 +84,19 @@ static void load_volume(const struct service_load *s, const struct json_at *at,
     }
     volume->source = service_text(s, at, "source");
     volume->target = service_text(s, at, "target");
-    volume->type = volume->source && strchr("./~", volume->source[0]) ? VOLUME_BIND : VOLUME_NAMED;
+    uint32_t type = volume->source && strchr("./~", volume->source[0]) ? VOLUME_BIND : VOLUME_NAMED;
     load_key_choice(s->l, at, "type", "type of volume", NODE_NAMES("bind", "volume", "tmpfs"),
-                    &volume->type);
+                    &type);
     if (load_required(s->l, at, "target", &member) && volume->target &&
         (volume->target[0] != '/' || !volume->target[strspn(volume->target, "/.")] ||
-         strstr(volume->target, "/.."))) {
-        load_expected(s->l, &member, "an absolute path below /");
+         strstr(volume->target, "/..") || fnmatch("/proc", volume->target, FNM_LEADING_DIR) == 0)) {
+        load_expected(s->l, &member, "an absolute path below /, and outside of /proc");
     }
-    if (volume->type == VOLUME_TMPFS) {
+    volume->is_real = type == VOLUME_BIND;
+    volume->is_memory = type == VOLUME_TMPFS;
+    if (volume->is_memory) {
         volume->source = NULL;
-    } else if (volume->type == VOLUME_BIND && load_required(s->l, at, "source", &member) &&
-               volume->source) {
+    } else if (volume->is_real && load_required(s->l, at, "source", &member) && volume->source) {
         volume->source = bind_source(s, &member, volume->source);
     }
 }
