@@ -241,6 +241,12 @@ if not get_option('core_only')
     timeout: 900, suite: 'long', priority: 2, env: tests_env)
   test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
     suite: 'release', priority: 2, env: tests_env)
+  if supervises
+    foreach prefix, suite : {'test': 'medium', 'runner': 'long', 'release': 'release'}
+      test('own_services_' + prefix, python, args: [files('services/services_check.py'), prefix + '_'],
+        protocol: 'tap', timeout: 600, suite: suite, priority: 1, env: tests_env)
+    endforeach
+  endif
   if supervises and criterion_dep.found()
     commands = [files('supervisor/exec_check.py'), fallacy_exe, contained]
     test('exec', python, args: commands, protocol: 'tap', timeout: 240, suite: ['medium', 'slow'], env: tests_env)
