@@ -87,7 +87,4 @@ extern const struct sim_node_kind service_kind, test_kind;
 /* NULL for other kinds, and for those two themselves. */
 const struct service *service_of(const struct sim_node_kind *kind);
 
-/* Has a test a command that it runs once, and whose end so ends those that repeat? */
-bool test_has_end(const struct service *test);
-
 #endif

@@ -50,7 +50,8 @@ static bool runs_once_in(const struct service *test, enum test_phase phase)
     return found;
 }
 
-bool test_has_end(const struct service *test)
+/* Has it a command whose end also ends those that repeat? */
+static bool test_has_end(const struct service *test)
 {
     return runs_once_in(test, TEST_RUNNING);
 }

@@ -222,6 +222,10 @@ void schema_kinds(cJSON *defs)
             schema_all_names(defs, "fact_word", kind->facts[k].values);
         }
     }
+    /* A service may name commands of its own. */
+    cJSON *commands = cJSON_GetObjectItemCaseSensitive(defs, "command_name");
+    cJSON_AddItemToObjectCS(commands, "examples", cJSON_DetachItemFromObject(commands, "enum"));
+    write_text(commands, "type", "string");
     kinds = server_kinds_with_extensions(&count);
     for (size_t i = 0; i < count; i++) {
         const struct sim_node_kind *kind = kinds[i];
