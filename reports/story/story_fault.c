@@ -171,6 +171,7 @@ static void say_call(struct story_fault *told, const struct sim_plan *plan, uint
                sim_call_names[tie->call], at->file[0] ? " " : "",
                numbered                       ? "records of file "
                : tie->call == SIM_CALL_RENAME ? "a file to "
+               : tie->call == SIM_CALL_SEND   ? "to "
                                               : "",
                at->file);
 }

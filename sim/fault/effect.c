@@ -312,7 +312,12 @@ static bool reset(struct sim_world *world, uint32_t from, uint32_t to)
 
 static void disconnect(struct sim_world *world, uint32_t fault, uint32_t node)
 {
+    const struct sim_tie *tie = &world->faults[fault].tie;
     for (uint32_t peer = 0; peer < world->node_count; peer++) {
+        if (tie->present && tie->call == SIM_CALL_SEND &&
+            strcmp(world->nodes[peer].plan->name, world->fault_runs[fault].file) != 0) {
+            continue;
+        }
         const bool here = sim_stack_disconnect(&world->nodes[node], peer);
         if (sim_stack_disconnect(&world->nodes[peer], node) || here) {
             sim_fault_note(world, fault, SIM_STRUCK);

@@ -22,6 +22,8 @@ static void arm(struct sim_world *world, uint32_t fault, uint64_t time_ns)
 static void draw_time(struct sim_world *world, uint32_t fault)
 {
     struct sim_fault *f = &world->faults[fault];
+    f->tie.skip += (uint32_t)(world->seed % (f->tie.skip_spread + UINT64_C(1)));
+    f->tie.skip_spread = 0;
     if (f->spread_ns > 0) {
         struct sim_rng rng;
         sim_rng_derive_hashed(&rng, world->seed, sim_mix64(sim_hash_name("fault time/") ^ fault));

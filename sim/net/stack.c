@@ -107,6 +107,12 @@ void sim_stack_send(struct sim_env *env, enum sim_packet_class class, uint32_t t
     } else if (world->current == env->id) {
         sim_send_as(env, to, env->stack->protocol, message, data, size_bytes);
     } else { /* The stack acts by itself, so the packet is not the node's work. */
+        const struct sim_sink *sink = world->trace.sink;
+        if (sink && sink->sent) {
+            sink->sent(sink->context,
+                       &(struct sim_sent){world->now_ns, env->id, to, env->stack->protocol, message,
+                                          size_bytes, data});
+        }
         sim_net_send(world, env->id, to, first_kind(env) + message, data, size_bytes, 0);
     }
     world->packet = SIM_PACKET_NONE;

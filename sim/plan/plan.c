@@ -194,8 +194,8 @@ void sim_disk_knobs_apply(struct sim_disk_knobs *knobs, const struct sim_disk_ch
     sim_knobs_apply(sim_disk_table, knobs, &change->knobs, change->fields);
 }
 
-const char *const sim_call_names[] = {"sync",     "write",   "rename", "create", "remove",
-                                      "truncate", "connect", "accept", "start",  NULL};
+const char *const sim_call_names[] = {"sync",    "write",  "rename", "create", "remove", "truncate",
+                                      "connect", "accept", "start",  "send",   NULL};
 
 bool sim_fault_can_be_tied(uint32_t kind)
 {

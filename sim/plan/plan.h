@@ -245,6 +245,7 @@ enum sim_tied_call {
     SIM_CALL_CONNECT,
     SIM_CALL_ACCEPT,
     SIM_CALL_START,
+    SIM_CALL_SEND, /* A packet with new data. Its path is the name of the receiver. */
     SIM_CALL_KIND_COUNT
 };
 
@@ -255,6 +256,7 @@ struct sim_tie {
     bool after;              /* Else before the call. */
     uint32_t call;           /* enum sim_tied_call */
     uint32_t skip;           /* So many matching calls pass first. */
+    uint32_t skip_spread;    /* Of sends: successive seeds add each number up to this. */
     char file[SIM_NAME_MAX]; /* A pattern for the call's path; "": any. */
 };
 extern const char *const sim_call_names[]; /* By enum sim_tied_call; NULL-terminated. */

@@ -379,6 +379,9 @@ static void io_ties(struct sim_codec *c, struct sim_plan *plan)
             sim_codec_u32(c, &tie->call);
             sim_codec_u32(c, &tie->skip);
             sim_codec_name(c, tie->file);
+            if (tie->call == SIM_CALL_SEND) {
+                sim_codec_u32(c, &tie->skip_spread);
+            }
         }
     }
 }

@@ -1,16 +1,7 @@
-/* A node's network stack: its sockets, and the packets between them.
- *
- * A recorded message has this header, in little-endian order, and then the payload:
- *
- *     0  checksum of the header    8  is IPv4     10  hops
- *     4  source port               9  is a probe  11  traffic class
- *     6  destination port
- *     TCP: 12 window, 16 sequence, 24 acknowledged, 32 stamp, 40 echoed, 48 its size
- *     UDP: 12 destination address */
+/* A node's network stack: its sockets, and the packets between them. */
 #include "nodes/supervisor/net/tcp.h"
 
-#define TCP_HEADER_BYTES 52 /* Both are as long as the real ones over IPv4. */
-#define UDP_HEADER_BYTES 28
+#include "sim/host/calls.h"
 
 const struct sim_protocol machine_protocol = {
     .name = "sockets",
@@ -146,14 +137,14 @@ static uint32_t checksum(enum packet_kind kind, const uint8_t *bytes)
 
 static void encode(const struct packet *p, uint8_t *bytes)
 {
-    sim_put32(bytes + 4, p->from.port | (uint32_t)p->to.port << 16);
+    sim_put32(bytes + PACKET_PORTS_AT, p->from.port | (uint32_t)p->to.port << 16);
     bytes[8] = address_is_v4(p->to.address);
     bytes[9] = p->is_probe;
     bytes[10] = p->hops;
     bytes[11] = p->traffic_class;
     if (p->kind < PACKET_DATAGRAM) {
         sim_put32(bytes + 12, p->window_bytes);
-        sim_put64(bytes + 16, p->sequence);
+        sim_put64(bytes + PACKET_SEQUENCE_AT, p->sequence);
         sim_put64(bytes + 24, p->acknowledged);
         sim_put64(bytes + 32, p->stamp_ns);
         sim_put64(bytes + 40, p->echoed);
@@ -172,7 +163,7 @@ static bool decode(const struct network *n, const struct sim_event *event, struc
     if (event->size_bytes < header_bytes(kind) || sim_get32(bytes) != checksum(kind, bytes)) {
         return false;
     }
-    const uint32_t ports = sim_get32(bytes + 4);
+    const uint32_t ports = sim_get32(bytes + PACKET_PORTS_AT);
     *p = (struct packet){.kind = kind,
                          .from = {address_of(event->from, bytes[8]), (uint16_t)ports},
                          .to = {address_of(sim_self(n->env), bytes[8]), (uint16_t)(ports >> 16)},
@@ -183,7 +174,7 @@ static bool decode(const struct network *n, const struct sim_event *event, struc
                          .traffic_class = bytes[11]};
     if (kind < PACKET_DATAGRAM) {
         p->window_bytes = sim_get32(bytes + 12);
-        p->sequence = sim_get64(bytes + 16);
+        p->sequence = sim_get64(bytes + PACKET_SEQUENCE_AT);
         p->acknowledged = sim_get64(bytes + 24);
         p->stamp_ns = sim_get64(bytes + 32);
         p->echoed = sim_get64(bytes + 40);
@@ -210,6 +201,10 @@ void network_send(struct network *n, uint32_t node, enum sim_packet_class class,
         memcpy(bytes + header_bytes(packet->kind), data, packet->size_bytes);
         sim_stack_send(n->env, class, node, packet->kind, bytes,
                        header_bytes(packet->kind) + (uint32_t)packet->size_bytes);
+        if (packet->kind == PACKET_DATAGRAM ||
+            (packet->kind == PACKET_DATA && class == SIM_PACKET_SEGMENT)) {
+            (void)sim_at_call(n->env, SIM_CALL_SEND, true, sim_node_name(n->env, node));
+        }
     }
 }
 

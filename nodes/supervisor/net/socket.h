@@ -15,6 +15,7 @@
 #include <sys/un.h>
 
 #include "nodes/supervisor/net/address.h"
+#include "nodes/supervisor/packets.h"
 #include "sim/net/stack.h"
 #include "sim/world/check.h"
 
@@ -163,17 +164,6 @@ struct network {
     uint32_t passed_files; /* In envelopes. */
     uint32_t strays;       /* Packets to addresses outside the simulation. */
     bool has_news;         /* For a program. */
-};
-
-enum packet_kind { /* The messages of machine_protocol. */
-                   PACKET_CONNECT,
-                   PACKET_ACCEPT,
-                   PACKET_DATA,
-                   PACKET_WINDOW,
-                   PACKET_CLOSE,
-                   PACKET_RESET,
-                   PACKET_DATAGRAM,
-                   PACKET_UNREACHABLE,
 };
 
 #define PACKET_BYTES_MAX 65535

@@ -70,6 +70,33 @@ static void load_condition(struct load *l, const struct json_at *at, struct sim_
 
 /* ---- Calls ------------------------------------------------------------------------------- */
 
+static void load_skip(struct load *l, const struct json_at *at, struct sim_tie *tie)
+{
+    uint64_t low = 0;
+    uint64_t high = 0;
+    if (tie->call != SIM_CALL_SEND || !cJSON_IsString(at->json)) {
+        load_count(l, at, 0, UINT32_MAX, &low);
+    } else if (load_range(l, at, UNITS_COUNT, &low, &high) && high > UINT32_MAX) {
+        load_expected(l, at, "a smaller range");
+    }
+    tie->skip = (uint32_t)low;
+    tie->skip_spread = high > low ? (uint32_t)(high - low) : 0;
+}
+
+static void load_receiver(struct load *l, const struct json_at *fault, struct sim_tie *tie)
+{
+    const struct json_at to = json_member(fault, "to");
+    const char *name = "";
+    if (tie->call == SIM_CALL_SEND ? !tie->after : to.json != NULL) {
+        load_error(l, fault, "this needs \"after\": \"send\"");
+    } else if (to.json && load_text(l, &to, &name)) {
+        (void)snprintf(tie->file, sizeof tie->file, "%s", name);
+        if (l->groups_are_known && LOAD_FIND(l->plan, node, name) >= l->server_count) {
+            load_expected(l, &to, "the name of a node");
+        }
+    }
+}
+
 static void load_tie(struct load *l, const struct json_at *at, struct sim_tie *tie)
 {
     const struct json_at before = json_member(at, "before");
@@ -77,7 +104,6 @@ static void load_tie(struct load *l, const struct json_at *at, struct sim_tie *t
     const struct json_at file = json_member(at, "file");
     const struct json_at skip = json_member(at, "skip");
     const char *pattern = "";
-    uint64_t count = 0;
     if (before.json && after.json) {
         load_error_key(l, &after, "a fault has either \"before\" or \"after\"");
         return;
@@ -99,8 +125,9 @@ static void load_tie(struct load *l, const struct json_at *at, struct sim_tie *t
         load_error_key(l, &file, "the call %s has no file", sim_call_names[tie->call]);
     }
     (void)snprintf(tie->file, sizeof tie->file, "%s", pattern);
-    load_key_count(l, at, "skip", 0, UINT32_MAX, &count);
-    tie->skip = (uint32_t)count;
+    if (skip.json) {
+        load_skip(l, &skip, tie);
+    }
 }
 
 /* A model among the fault's targets; NULL if there is none. With `only`, NULL as well if a real
@@ -129,7 +156,8 @@ static void check_possible(struct load *l, const struct json_at *at, const struc
     const struct json_at call = json_member(at, tie->after ? "after" : "before");
     const struct json_at file = json_member(at, "file");
     const uint32_t real_calls = 1u << SIM_CALL_RENAME | 1u << SIM_CALL_CREATE |
-                                1u << SIM_CALL_CONNECT | 1u << SIM_CALL_ACCEPT;
+                                1u << SIM_CALL_CONNECT | 1u << SIM_CALL_ACCEPT |
+                                1u << SIM_CALL_SEND;
     const struct sim_node_kind *model = model_among(l, fault, fault->kind != SIM_FAULT_STARVE);
     if (fault->kind == SIM_FAULT_STARVE && model) {
         load_error(l, action, "nodes of kind %s have no threads; use \"pause\"", model->name);
@@ -170,6 +198,7 @@ static void load_begin(struct load *l, const struct json_at *at, struct sim_faul
         load_condition(l, &when, &fault->when);
     }
     load_tie(l, at, &fault->tie);
+    load_receiver(l, at, &fault->tie);
     if (!begin.json) {
         if (!when.json) {
             load_error(l, at, "\"at\" (a time) or \"when\" (a condition) is missing");

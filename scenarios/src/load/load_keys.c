@@ -71,6 +71,8 @@ static const struct sim_knob scenario_keys[] = {
     KEY("settle", "duration",
         "The time allowed for progress, and then for convergence, after faults are healed at the "
         "end. Default: 10s if liveness or convergence is checked, else 0s."),
+    KEY("hunt", "hunt",
+        "For a hunt with a test: the lists faults, survives, spare and accept, like its options."),
     CHOICE("healed",
            "Whose faults end before progress is demanded: those of a random majority of each "
            "group, or all.",
@@ -181,8 +183,11 @@ static const struct sim_knob fault_keys[] = {
          "Waits until a selected node has made this call, and strikes that node.")},
     KEY("file", "text",
         "With \"before\" or \"after\": a pattern for the call's file, such as \"*.wal\"."),
-    COUNT("skip", 0, UINT32_MAX, 0,
-          "With \"before\" or \"after\": how many such calls pass first."),
+    KEY("to", "text",
+        "After a send: its receiver. A disconnect resets only the connections with that node."),
+    KEY("skip", "skip",
+        "With \"before\" or \"after\": how many such calls pass first. For sends, successive seeds "
+        "go through a range such as \"0..9\"."),
     KEY("for", "positive_duration", "How long the fault lasts. Default: it is not undone."),
     KEY("every", "positive_duration",
         "Repeats the fault at this interval, which must be longer than \"for\"."),

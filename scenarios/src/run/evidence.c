@@ -199,7 +199,11 @@ static void add_fault(const struct judged *j, const struct sim_fault *f, enum si
     char when[SIM_NAME_MAX + 80] = "";
     if (f->tie.present) {
         SIM_APPEND(when, "%s %s%s%s", f->tie.after ? "after" : "before",
-                   sim_call_names[f->tie.call], f->tie.file[0] ? " of " : "", f->tie.file);
+                   sim_call_names[f->tie.call],
+                   !f->tie.file[0]                ? ""
+                   : f->tie.call == SIM_CALL_SEND ? " to "
+                                                  : " of ",
+                   f->tie.file);
     } else {
         SIM_APPEND(when, "%s %s", f->when.present || f->spread_ns ? "from" : "at",
                    sim_measure_text(f->at_ns, SIM_UNIT_NS, (char[32]){0}));

@@ -43,9 +43,13 @@ static void write_when(struct write *w, cJSON *object, const struct sim_fault *f
     }
     write_text(object, f->tie.after ? "after" : "before", sim_call_names[f->tie.call]);
     if (f->tie.file[0]) {
-        write_text(object, "file", f->tie.file);
+        write_text(object, f->tie.call == SIM_CALL_SEND ? "to" : "file", f->tie.file);
     }
-    if (f->tie.skip) {
+    if (f->tie.skip_spread) {
+        char range[24] = "";
+        SIM_APPEND(range, "%u..%u", f->tie.skip, f->tie.skip + f->tie.skip_spread);
+        write_text(object, "skip", range);
+    } else if (f->tie.skip) {
         write_count(object, "skip", f->tie.skip);
     }
 }
