@@ -132,6 +132,7 @@ sim_sources = files(
   'fault/scale.c',
   'fault/select.c',
   'fault/swarm.c',
+  'fault/tests.c',
   'fault/tied.c',
   'host/host.c',
   'host/outside.c',
@@ -163,7 +164,6 @@ sim_sources = files(
   'world/limit.c',
   'world/node.c',
   'world/program.c',
-  'world/tests.c',
   'world/product.c',
   'world/world.c',
 )

@@ -53,8 +53,8 @@ void machine_stop(struct machine *machine);
  * where and when a program was installed. */
 void machine_mount(struct machine *machine, const char *path, const char *real_path);
 
-/* The same for the user's own files. Caches of Python are hidden, and so is each folder that has a
- * file of this name. */
+/* The same for the user's own files. Recordings and caches of Python are hidden, and so is each
+ * folder that has a file of this name. */
 #define MACHINE_HIDING_MARK ".fallacy"
 void machine_mount_project(struct machine *machine, const char *path, const char *real_path);
 

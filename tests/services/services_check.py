@@ -122,6 +122,8 @@ def test_a_run_repeats_in_another_checkout_and_shell():
     first = fallacy("run", "s.json", "--trust", "--json", TOOLS=f"{Path.cwd()}/bin")
     os.chdir(shutil.copytree(".", "../another"))
     os.mkdir("__pycache__")
+    os.mkdir("findings")
+    Path("findings/.fallacy").touch()
     second = fallacy("run", "s.json", "--trust", "--json", TOOLS=f"{Path.cwd()}/bin", TERM="x", SSH_TTY="y")
     assert json.loads(first)["hash"] == json.loads(second)["hash"]
 
@@ -130,7 +132,7 @@ def test_a_recording_replays_and_holds_no_secret():
     variables = {"DB_PASSWORD": "hunter2", "URL": "pg://u:swordfish@db/x"}
     given = dict.fromkeys(variables)
     run(service("db", "echo $URL | cut -d@ -f1; " + IDLE, environment=given),
-        a_test("echo FAIL $DB_PASSWORD; false", environment=given), code=1)
+        a_test("ls -l; echo FAIL $DB_PASSWORD; false", environment=given), code=1)
     text = fallacy("run", "s.json", "--trust", "--out", "r.db", code=1, says=["FAIL ${DB_PASSWORD}"], **variables)
     stored = Path("r.db").read_bytes() + text.encode()
     assert b"pg://u:${URL}" in stored and b"hunter2" not in stored and b"swordfish" not in stored
@@ -298,6 +300,14 @@ def passes_and_accepts(name):
     for command in runner.commands:
         detail = runners.run(PROGRAM, command, 7, accept=[runner.quote])[2]
         assert "second" in detail, (command, detail)
+
+
+def release_no_stale_binary_or_cached_result_passes():
+    cargo = installed("cargo")
+    Path("src/lib.rs").write_text("#[test] fn changed() { panic!() }")
+    assert "changed" in runners.run(PROGRAM, cargo.commands[0], 42)[2]
+    installed("go")
+    assert runners.run(PROGRAM, "go test . && go test . | grep -v cached", 42)[0] == 0
 
 
 for each in runners.RUNNERS:

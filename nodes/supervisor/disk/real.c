@@ -2,10 +2,12 @@
  * replaced, because they depend on who installed it and when. */
 #include "nodes/supervisor/disk/disk_internal.h"
 
-#include "nodes/supervisor/machine.h"
+#include <fnmatch.h>
 
 #define INSTALLED_S 1735689600 /* 2025-01-01: the time of real files, unless they are mounted. */
 #define BUILT_S (INSTALLED_S - 86400)
+#define RECORDING_ID "FALC"
+#define RECORDING_ID_AT 68
 
 static machine_file_fn watcher;
 static void *watcher_context;
@@ -47,13 +49,28 @@ static bool is_library(const char *real)
     return strstr(real, "/lib/python") || strstr(real, "/lib64/python");
 }
 
+/* Fallacy's own, by the application id in the header of SQLite, or one that is being written. */
+static bool is_recording(const char *real, const char *name)
+{
+    char id[sizeof RECORDING_ID] = "";
+    const int file =
+        fnmatch("*.db", name, 0) == 0 ? open(real, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
+    if (file < 0) {
+        return fnmatch("*.db*.partial*", name, 0) == 0;
+    }
+    const bool has_id = pread(file, id, sizeof id - 1, RECORDING_ID_AT) > 0;
+    (void)close(file);
+    return has_id && strcmp(id, RECORDING_ID) == 0;
+}
+
 /* What earlier runs have left in a checkout must not change the next one. */
 static bool is_leftover(const char *real, const char *name)
 {
     char mark[PATH_MAX + sizeof MACHINE_HIDING_MARK];
     (void)snprintf(mark, sizeof mark, "%s/" MACHINE_HIDING_MARK, real);
     return (strcmp(name, "__pycache__") == 0 && !is_library(real)) ||
-           strcmp(name, ".pytest_cache") == 0 || access(mark, F_OK) == 0;
+           strcmp(name, ".pytest_cache") == 0 || access(mark, F_OK) == 0 ||
+           is_recording(real, name);
 }
 
 struct inode *real_child(struct disk *disk, const struct inode *folder, const char *name)
