@@ -17,6 +17,7 @@
 #define HTML {"out", "FILE.html", "output file, or - for stdout"}
 #define CODE {"plugin", "FILE", "load node kinds from a shared library; repeatable"}, \
     {"trust", NULL, "allow the scenario to load its plug-ins and start its programs"}
+#define PROFILE {"profile", "NAME", "also start the services of this compose profile; repeatable"}
 #define PAGE_FILES "The page must be built first, by ./demo or tests/tools/page. Set " \
             "FALLACY_PAGE to use " \
     "a page in another folder."
@@ -32,7 +33,7 @@ static const char running[] = "Run scenarios", debugging[] = "Debug a failure",
     learning[] = "Learn and look up";
 
 const struct command commands[] = {
-    {running, "run", "SCENARIO [OPTION]...",
+    {running, "run", "SCENARIO [OPTION]... [-- COMMAND...]",
      "Runs a scenario once, and prints what happened and the verdicts.",
      OPTIONS(SEED, SET,
         {"out", "FILE.db", "record the run in an SQLite file; an interrupted run leaves "
@@ -43,15 +44,16 @@ const struct command commands[] = {
         {"stop-at", "EVENT", "under a debugger, stop at this event; explain prints event numbers"},
         {"debug", "NODE", "at --stop-at, let gdb take over this node's server or program"},
         {"check-determinism", NULL, "run twice, and check that both runs have the same events"},
-        CODE, JSON),
+        PROFILE, CODE, JSON),
      LINES("SCENARIO is a JSON file, the name of a scenario of the catalogue (such as "
-            "raft/swarm_everything), or - for stdin.",
+            "raft/swarm_everything), or - for stdin. It can also be compose files, merged in order. "
+            "COMMAND is the test; it runs in the folder of the first file, and implies --trust.",
         "The exit code is 1 if an expectation is not met, or if --check-determinism finds a "
             "difference. It is 2 if the run exhausts its memory or simulated time stops advancing, "
             "unless an unexpected violation came first."),
      LINES("run " RAFT, "run " RAFT " --seed 7 --set 'nodes[0].count=3' --out run.db"),
         command_run, true},
-    {running, "hunt", "SCENARIO [OPTION]...",
+    {running, "hunt", "SCENARIO [OPTION]... [-- COMMAND...]",
      "Searches a system for bugs, and saves each as a regression test.",
      OPTIONS({"for", "DURATION", "how long to search, such as 10min (default: 1min; with --seeds, no limit)"},
         {"survives", "FAMILY,...", "also draw these fault families, such as crash,kill"},
@@ -61,7 +63,7 @@ const struct command commands[] = {
             "of programs counts as 500,000; 0 saves only the failing run"},
         {"seeds", "A..B", "the first and the last seed (default: from 1 on)"},
         {"shard", "I/N", "search only part I of N of the seeds, as in sweep"},
-        JOBS, SET, CODE, JSON),
+        JOBS, SET, PROFILE, CODE, JSON),
      LINES("The scenario needs only \"nodes\". Each seed draws the faults, the clients, the sizes and "
             "the settings that the scenario leaves open, within what the node kinds promise to survive. "
             "To try it, save {\"nodes\": [{\"kind\": \"raft\", \"name\": \"n\", \"count\": 3, \"bugs\": "
@@ -79,14 +81,14 @@ const struct command commands[] = {
             "stands for all .json files below it. --set 'nodes[0].bugs=[]' switches a planted bug off.",
         "The exit code is 1 if a test fails, or no longer reaches the situation that it tests."),
      NULL, command_sweep},
-    {running, "sweep", "SCENARIO --seeds A..B [OPTION]...",
+    {running, "sweep", "SCENARIO --seeds A..B [OPTION]... [-- COMMAND...]",
      "Runs many seeds in parallel, and groups the failures by check.",
      OPTIONS({"seeds", "A..B", "the first and the last seed"},
         {"shard", "I/N", "run only part I of N, counted from 0; auto/N takes I from the task of a "
             "Slurm array or a Kubernetes job; auto also takes N from a Slurm array such as 0-15"},
         JOBS, SET,
         {"out", "FILE.db", "record the verdicts and measures of every seed"},
-        {"junit", "FILE.xml", "write a JUnit report"}, CODE, JSON),
+        {"junit", "FILE.xml", "write a JUnit report"}, PROFILE, CODE, JSON),
      LINES("Without --seeds, it does the same as `test`.",
         "Ctrl-C stops the sweep and reports the seeds that have finished. The output files are "
             "then named FILE.partial.",
@@ -96,7 +98,7 @@ const struct command commands[] = {
             "violations that the scenario expects.",
         "The exit code is 1 if an expectation is not met."),
      LINES("sweep scenarios/raft/swarm_everything.json --seeds 1..20"), command_sweep, true},
-    {running, "lab", "SCENARIO [OPTION]...",
+    {running, "lab", "SCENARIO [OPTION]... [-- COMMAND...]",
      "Compares settings over the same seeds, with confidence intervals.",
      OPTIONS({"vary", "PATH=A,B", "a setting and the values to compare; adds to or overrides the "
             "scenario's \"matrix\"; repeatable"},
@@ -104,7 +106,7 @@ const struct command commands[] = {
         {"measure", "NAME", "a measure to compare (default: those with a limit in the scenario, "
             "and a few common ones); repeatable"},
         JOBS, SET, {"out", "FILE.db", "record the measures of every seed and combination"},
-        {"csv", NULL, "print CSV instead of a table"}, CODE, JSON),
+        {"csv", NULL, "print CSV instead of a table"}, PROFILE, CODE, JSON),
      LINES("A lab needs --vary or --measure, or a scenario with \"matrix\" or \"systems\". Each combination of "
             "values is called a cell. --vary system=A,B selects some of the systems.",
         "A scenario's \"report\" can ask for the consistency ladder or for PACELC classes; "
@@ -121,7 +123,7 @@ const struct command commands[] = {
         "The exit code is 1 if seeds are missing, or if the whole sweep misses \"expect\" or "
             "\"expect_over_seeds\"."),
      NULL, command_merge},
-    {debugging, "shrink", "SCENARIO --out FILE.json [OPTION]...",
+    {debugging, "shrink", "SCENARIO --out FILE.json [OPTION]... [-- COMMAND...]",
      "Reduces a failing run to a small scenario that fails in the same way.",
      OPTIONS({"out", "FILE.json", "output file; updated whenever a smaller scenario is found"},
         SEED, SET,
@@ -132,7 +134,7 @@ const struct command commands[] = {
         {"check", "NAME", "the check that must still fail (default: the first that is violated)"},
         {"budget", "N", "limit on the events of all attempts together (default: 150 million; "
             "50,000 if programs are nodes; 1 million with real servers; with --test, as in hunt)"},
-        CODE, JSON),
+        PROFILE, CODE, JSON),
      LINES("Random faults and operations become explicit lists. Then every fault, operation, "
             "client, node and setting that the failure does not need is removed, and the run is "
             "shortened. The result may use another seed.",
@@ -140,7 +142,7 @@ const struct command commands[] = {
             "failure to shrink."),
      LINES("shrink scenarios/bugs/R07_ack_before_fsync.json --out min.json", "explain min.json"),
         command_shrink, true},
-    {debugging, "explain", "FILE.db|SCENARIO [OPTION]...",
+    {debugging, "explain", "FILE.db|SCENARIO [OPTION]... [-- COMMAND...]",
      "Lists the events that caused a violation.",
      OPTIONS(SEED, SET,
         {"check", "NAME", "the check to explain (default: the one expected to be violated, or "
@@ -148,12 +150,12 @@ const struct command commands[] = {
         {"all", NULL, "list every cause (default: the last 25)"},
         {"inevitable", NULL, "also find when the violation became inevitable, by reseeding the "
             "run at earlier times"},
-        {"branches", "N", "reseeded runs for each of these times (default: 40)"}, CODE, JSON),
+        {"branches", "N", "reseeded runs for each of these times (default: 40)"}, PROFILE, CODE, JSON),
      LINES("The causes are state changes, crashes and faults. Messages without effect are "
             "ignored. The run is repeated, so a recording of any level works.",
         "The exit code is 1 if nothing was violated."),
      LINES("explain scenarios/bugs/R07_ack_before_fsync.json"), command_explain, true},
-    {debugging, "confirm", "FILE.db|SCENARIO [OPTION]...",
+    {debugging, "confirm", "FILE.db|SCENARIO [OPTION]... [-- COMMAND...]",
      "Checks a fix by repeating the failed run and 40 variants.",
      OPTIONS({"before", "PROGRAM", "a build of fallacy without the fix, for comparison; it also "
             "finds and shrinks the failure of a SCENARIO"},
@@ -161,7 +163,7 @@ const struct command commands[] = {
         {"at", "TIME", "time of the violation, if no recording or --before gives it"},
         {"futures", "N", "number of variants (default: 40)"},
         {"set", "PATH=VALUE", "change a value of the scenario; with FILE.db, this change is the "
-            "fix to check; repeatable"}, CODE, JSON),
+            "fix to check; repeatable"}, PROFILE, CODE, JSON),
      LINES("FILE.db is the recording of a run that violated a check. Half of the variants are "
             "reseeded shortly before the failure. The other half have the scenario's faults at "
             "slightly different times. If they pass, longer runs look for a delayed failure.",
@@ -195,12 +197,12 @@ const struct command commands[] = {
      LINES("Without a topic, it prints a run's scenario, hash and verdicts, or a sweep's "
             "failures. A recording is an SQLite file, so any SQLite tool can read it too."),
      LINES("run " RAFT " --out run.db", "show run.db timeline"), command_show},
-    {viewing, "report", "FILE.db|SCENARIO --out FILE.html [OPTION]...",
+    {viewing, "report", "FILE.db|SCENARIO --out FILE.html [OPTION]... [-- COMMAND...]",
      "Writes a run, a sweep or a lab as one HTML page that works offline.",
      OPTIONS(HTML, {"compare", "OTHER", "a second recording or scenario, shown beside the first"},
         SEED, SET,
         {"inevitable", NULL, "add the curve of `explain --inevitable` to a page without the "
-            "simulator"}, CODE),
+            "simulator"}, PROFILE, CODE),
      LINES("The page contains the simulator, so that its reader can change the run. It contains a "
             "fixed trace instead for libraft, plug-ins, processes, and recordings that this "
             "version cannot repeat.", PAGE_FILES),
@@ -224,6 +226,13 @@ const struct command commands[] = {
      LINES("If the recording's level lacks the data, the run is repeated to get it."),
      LINES("run " RAFT " --out run.db", "export run.db --format edn --out history.edn"),
         command_export},
+    {own, "import", "COMPOSE.yaml... [OPTION]... [-- COMMAND...]",
+     "Writes compose files as a scenario, to which you can add faults and links.",
+     OPTIONS({"out", "FILE.json", "the scenario to write (default: stdout)"}, PROFILE,
+        {"trust", NULL, "not needed, because nothing is started"}),
+     LINES("The scenario reads the compose files whenever it runs, so it holds no value of a "
+            "variable."),
+     LINES("import " K33 "compose.yml --out services.json"), command_import},
     {own, "check", "FILE... [OPTION]...",
      "Checks histories, such as Jepsen's, against a consistency model.",
      OPTIONS({"model", "NAME", "see `fallacy list models` (default: linearizable; "

@@ -10,7 +10,9 @@ cli_sources = files(
   'command.c',
   'common/catalogue.c',
   'common/cores.c',
+  'common/given.c',
   'common/options.c',
+  'common/paths.c',
   'common/programs.c',
   'common/recorded.c',
   'common/recorder.c',
@@ -39,6 +41,7 @@ cli_sources = files(
   'hunt/search.c',
   'hunt/system.c',
   'hunt/tree.c',
+  'import.c',
   'kafka/cluster/cluster.c',
   'kafka/cluster/describe.c',
   'kafka/cluster/groups.c',
@@ -56,7 +59,6 @@ cli_sources = files(
   'kafka/import/settings.c',
   'kafka/import/strimzi.c',
   'kafka/import/variables.c',
-  'kafka/import/yaml_tree.c',
   'kafka/plan/configure.c',
   'kafka/plan/cost.c',
   'kafka/plan/listings.c',
@@ -102,7 +104,6 @@ cli_sources = files(
   'sweep/sweep_tests.c',
   'sweep/tally.c',
 )
-yaml_dep = dependency('yaml-0.1')
 cli_lib = static_library('cli', cli_sources, c_args: version_arg,
-  dependencies: [reports_dep, pcap_dep, yaml_dep], include_directories: root_inc)
-cli_dep = declare_dependency(link_with: cli_lib, dependencies: [reports_dep, pcap_dep, yaml_dep])
+  dependencies: [reports_dep, pcap_dep], include_directories: root_inc)
+cli_dep = declare_dependency(link_with: cli_lib, dependencies: [reports_dep, pcap_dep])

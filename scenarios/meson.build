@@ -65,6 +65,16 @@ if get_option('core_only')
 endif
 
 scenarios_native = files(
+  'src/compose/compose_scenario.c',
+  'src/compose/config.c',
+  'src/compose/forms.c',
+  'src/compose/group.c',
+  'src/compose/project.c',
+  'src/compose/review.c',
+  'src/compose/trees.c',
+  'src/compose/values.c',
+  'src/compose/variables.c',
+  'src/compose/yaml_tree.c',
   'src/load/inputs/read_input.c',
   'src/schema/schema.c',
   'src/schema/schema_faults.c',
@@ -95,6 +105,7 @@ scenarios_native = files(
   'src/shrink/words.c',
 )
 cjson_dep = dependency('libcjson')
+yaml_dep = dependency('yaml-0.1')
 scenarios_lib = static_library('scenarios', scenarios_portable, scenarios_native, scenario_data,
-  dependencies: [nodes_dep, cjson_dep], include_directories: root_inc)
-scenarios_dep = declare_dependency(link_with: scenarios_lib, dependencies: [nodes_dep, cjson_dep])
+  dependencies: [nodes_dep, cjson_dep, yaml_dep], include_directories: root_inc)
+scenarios_dep = declare_dependency(link_with: scenarios_lib, dependencies: [nodes_dep, cjson_dep, yaml_dep])

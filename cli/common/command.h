@@ -63,6 +63,7 @@ int command_exec(int argc, char **argv);
 int command_replay(int argc, char **argv);
 int command_sweep(int argc, char **argv);
 int command_hunt(int argc, char **argv);
+int command_import(int argc, char **argv);
 int command_lab(int argc, char **argv);
 int command_merge(int argc, char **argv);
 int command_confirm(int argc, char **argv);

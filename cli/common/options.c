@@ -5,14 +5,18 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "cli/common/catalogue.h"
+#include "cli/common/given.h"
 #include "cli/common/shell_word.h"
 #include "nodes/plugin/load.h"
 #include "reports/base/errors.h"
 #include "reports/output/output.h"
+#include "reports/recording/recording.h"
 #include "scenarios/src/values/suggest.h"
 #include "sim/base/heap.h"
+#include "sim/base/text.h"
 #include "sim/plan/checks.h"
 
 #define OPTIONS_MAX 32
@@ -108,6 +112,7 @@ static void tell_unknown(const struct option_row *options, const char *command,
 
 /* The result of getopt_long() for our first row; letters are smaller. */
 #define ROW_FIRST 256
+#define PROFILE (ROW_FIRST + OPTIONS_MAX)
 
 /* The word that getopt_long() did not recognise. It reads "-out" letter by letter, and increments
  * optind only after the last one. */
@@ -128,6 +133,12 @@ static bool is_in_help(const struct command *command, const char *name)
     return o->summary != NULL;
 }
 
+/* Does the command take compose files, and a test's command? See given.h. */
+static bool takes_system(const struct command *command)
+{
+    return is_in_help(command, "profile");
+}
+
 /* getopt_long's table, from ours; `val` is the row's place plus ROW_FIRST. */
 static void fill_table(const struct command *command, const struct option_row *options,
                        struct option *table)
@@ -135,11 +146,15 @@ static void fill_table(const struct command *command, const struct option_row *o
     size_t count = 0;
     for (; options[count].name; count++) {
         assert(is_in_help(command, options[count].name));
-        assert(count + 2 < OPTIONS_MAX);
+        assert(count + 3 < OPTIONS_MAX);
         table[count] = (struct option){
             .name = options[count].name,
             .has_arg = options[count].type == OPTION_FLAG ? no_argument : required_argument,
             .val = ROW_FIRST + (int)count};
+    }
+    if (takes_system(command)) {
+        table[count++] =
+            (struct option){.name = "profile", .has_arg = required_argument, .val = PROFILE};
     }
     table[count++] = (struct option){.name = "help", .val = 'h'};
     table[count] = (struct option){.name = NULL};
@@ -183,11 +198,21 @@ static bool check_outputs(const struct option_row *options, const char *const *w
     return true;
 }
 
-static bool read_all(const struct option_row *options, int argc, char **argv, const char **words,
-                     int words_min, int words_max)
+static bool add_given(const char **list, const char *word)
+{
+    const uint32_t count = sim_name_count(list);
+    if (count == GIVEN_LIST_MAX) {
+        return errors_add("at most %d compose files or profiles are possible", GIVEN_LIST_MAX);
+    }
+    list[count] = word;
+    return true;
+}
+
+/* The other words are then those from argv[optind] on. */
+static bool read_options(const struct command *command, const struct option_row *options, int argc,
+                         char **argv, struct given *given)
 {
     struct option table[OPTIONS_MAX];
-    const struct command *command = command_find(argv[0]);
     fill_table(command, options, table);
     optind = 0; /* glibc: start anew, permuting options to the front. */
     opterr = 0;
@@ -201,23 +226,71 @@ static bool read_all(const struct option_row *options, int argc, char **argv, co
         } else if (c == '?') {
             tell_unknown(options, argv[0], unknown_word(argv));
             return false;
-        } else if (!store(&options[c - ROW_FIRST], optarg)) {
+        } else if (!(c == PROFILE ? add_given(given->profiles, optarg)
+                                  : store(&options[c - ROW_FIRST], optarg))) {
             return false;
         }
     }
-    const int count = argc - optind;
-    for (int i = 0; i < count && i < words_max; i++) {
-        words[i] = argv[optind + i];
+    return true;
+}
+
+/* Keep what belongs to the first file. Further compose files are taken out of *count. */
+static bool keep_system(struct given *given, const char *first, char *const *words, int *count)
+{
+    const bool is_compose = given_is_compose(first);
+    given->files[0] = first;
+    for (int i = 1; is_compose && i < *count; i++) {
+        if (!given_is_compose(words[i]) || access(words[i], R_OK) != 0) {
+            return errors_add(
+                "%s is not a readable compose file; a test's command follows after --", words[i]);
+        }
+        if (!add_given(given->files, words[i])) {
+            return false;
+        }
     }
-    if (count > 0 && command->takes_scenario && !(words[0] = catalogue_scenario(words[0]))) {
+    if (given->profiles[0] && !is_compose) {
+        return errors_add("--profile goes with a compose file");
+    }
+    if (given->command && recording_exists(first)) {
+        return errors_add("a recording has its own test, so no command can follow it");
+    }
+    *count = is_compose ? 1 : *count;
+    given_keep(given);
+    return true;
+}
+
+static bool read_all(const struct option_row *options, int argc, char **argv, const char **words,
+                     int words_min, int words_max)
+{
+    const struct command *command = command_find(argv[0]);
+    const int own_count = takes_system(command) ? options_before_command(argc, argv) : argc;
+    struct given given = {.command = NULL};
+    if (!read_options(command, options, own_count, argv, &given)) {
         return false;
+    }
+    int count = own_count - optind;
+    if (count == 0 && own_count < argc) { /* Before any file, -- only ends the options. */
+        count = argc - ++optind;
+    } else if (own_count + 1 < argc) {
+        given.command = (const char *const *)argv + own_count + 1;
+    }
+    const char *first = count > 0 ? argv[optind] : NULL;
+    if (first && command->takes_scenario && !(first = catalogue_scenario(first))) {
+        return false;
+    }
+    if (first && takes_system(command) && !keep_system(&given, first, argv + optind, &count)) {
+        return false;
+    }
+    for (int i = 0; i < count && i < words_max; i++) {
+        words[i] = i == 0 ? first : argv[optind + i];
     }
     if (count < words_min || count > words_max) {
         return errors_add("%s arguments\nUsage: fallacy %s %s\nSee: %s help %s",
                           count < words_min ? "too few" : "too many", argv[0], command->usage,
                           shell_program(), argv[0]);
     }
-    return check_outputs(options, words, count);
+    return given.files[1] ? check_outputs(options, given.files, (int)sim_name_count(given.files))
+                          : check_outputs(options, words, count);
 }
 
 bool options_read(const struct option_row *options, int argc, char **argv, const char **words,
@@ -269,14 +342,19 @@ bool options_jobs(uint64_t given, uint32_t *jobs)
 
 bool options_load(struct scenario *scenario, const char *file, const struct option_list *sets)
 {
-    return scenario_load(scenario, file, sets->items, sets->count) == SIM_OK ||
-           errors_of_scenario(scenario);
+    if (given_load(scenario, file, sets->items, sets->count) == SIM_OK) {
+        return true;
+    }
+    if (given_is_compose(file) && scenario->warnings) { /* An unset variable may be the cause. */
+        (void)fputs(scenario->warnings, stderr);
+    }
+    return errors_of_scenario(scenario);
 }
 
 bool options_is_scenario(const char *file)
 {
     const char *dot = strrchr(file, '.');
-    return dot && strncasecmp(dot, ".json", 5) == 0;
+    return given_is_compose(file) || (dot && strncasecmp(dot, ".json", 5) == 0);
 }
 
 int options_before_command(int argc, char **argv)

@@ -53,7 +53,7 @@ bool options_check(const struct sim_plan *plan, const char *name);
 bool options_seeds(const char *text, uint64_t *first, uint64_t *last);
 bool options_jobs(uint64_t given, uint32_t *jobs);
 
-/* Where a file may be a scenario or a recording: does it end in .json, or in .jsonc? */
+/* Where a file may be a scenario or a recording: does it end in .json, .jsonc or .yaml? */
 bool options_is_scenario(const char *file);
 
 /* A whole decimal or 0x number; false if it is not one or does not fit. */

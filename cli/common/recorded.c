@@ -1,10 +1,13 @@
 #include "cli/common/recorded.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
+#include "cli/common/given.h"
 #include "cli/common/programs.h"
 #include "cli/common/shell_word.h"
 #include "nodes/plugin/load.h"
+#include "nodes/service/service.h"
 #include "reports/base/errors.h"
 
 /* The plug-ins of the run must be loaded: given on the command line, under any name, or, if that is
@@ -71,6 +74,10 @@ static void check_programs(struct recorded *recorded)
     if (sim_plan_takes_snapshots(&recorded->scenario.plan)) {
         return; /* It has only models. */
     }
+    for (size_t i = 0; i < recorded->scenario.input_count; i++) { /* Compose files are read anew. */
+        const struct scenario_input *input = &recorded->scenario.inputs[i];
+        check_named_program(recorded, input->name, input->digest);
+    }
     programs_visit(&recorded->scenario.plan, check_named_program, recorded);
     for (size_t i = 0; i < run->input_count; i++) {
         const struct scenario_input *input = &run->inputs[i];
@@ -81,11 +88,23 @@ static void check_programs(struct recorded *recorded)
     programs_watch(check_program, recorded, true);
 }
 
+/* Services and tests run in the folder of their scenario, so its name must lead there. */
+static bool lacks_folder(const struct scenario *scenario)
+{
+    bool needs_it = false;
+    for (uint32_t g = 0; g < scenario->plan.group_count; g++) {
+        needs_it |= service_of(sim_plan_group_kind(&scenario->plan, g)) != NULL;
+    }
+    return needs_it && scenario->file[0] != '/' && strcmp(scenario->file, "-") != 0 &&
+           access(scenario->file, F_OK) != 0;
+}
+
 static bool parse_as(struct scenario *scenario, const char *name, const struct recording_run *run)
 {
     return scenario_parse_stored(scenario, name, run->scenario_text, strlen(run->scenario_text),
                                  run->sets, run->set_count, run->inputs,
-                                 run->input_count) == SIM_OK;
+                                 run->input_count) == SIM_OK &&
+           !lacks_folder(scenario);
 }
 
 bool recorded_parse(struct scenario *scenario, const char *file, const struct recording_run *run)
@@ -93,9 +112,9 @@ bool recorded_parse(struct scenario *scenario, const char *file, const struct re
     if (parse_as(scenario, run->scenario_file, run)) {
         return true;
     }
-    /* An older recording does not store its files, and was probably made in its own folder. */
+    /* The recording may lack files that it names, and was probably made in its own folder. */
     const char *slash = strrchr(file, '/');
-    if (!slash || run->scenario_file[0] == '/' || run->input_count > 0) {
+    if (!slash || run->scenario_file[0] == '/') {
         return false;
     }
     char name[4096];
@@ -148,6 +167,11 @@ static bool open_file(struct recorded *recorded, const char *file, bool sweep)
         return false;
     }
     if (!recorded_parse(&recorded->scenario, file, run)) {
+        if (lacks_folder(&recorded->scenario) ||
+            (given_is_compose(run->scenario_file) && access(run->scenario_file, F_OK) != 0 &&
+             scenario_trusted)) {
+            return errors_in(file, 0, "run this in the folder that has %s", run->scenario_file);
+        }
         if (recorded->scenario.error_count != recorded->scenario.untrusted_count) {
             errors_in(
                 file, 0,

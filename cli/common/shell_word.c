@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/common/given.h"
 #include "nodes/plugin/load.h"
 #include "scenarios/src/scenario.h"
 
@@ -67,6 +68,14 @@ void shell_plugin_is(const char *given)
     }
 }
 
+static void put_each(const char *before, const char *const *words, FILE *stream)
+{
+    for (; words && *words; words++) {
+        fputs(before, stream);
+        shell_put_word(*words, stream);
+    }
+}
+
 const char *shell_line(const char *const *words, const char *const *sets, size_t set_count)
 {
     static char *line;
@@ -78,18 +87,22 @@ const char *shell_line(const char *const *words, const char *const *sets, size_t
         return "(out of memory)";
     }
     const bool runs = strcmp(words[0], "show") != 0;
+    const struct given given = given_with(words[1]);
     fputs(shell_program(), stream);
-    for (; *words; words++) {
-        shell_put_word(*words, stream);
-    }
+    shell_put_word(words[0], stream);
+    put_each("", given.files, stream);
+    put_each(" --profile", given.profiles, stream);
+    put_each("", words[1] ? words + 2 : NULL, stream);
     for (size_t i = 0; i < set_count; i++) {
         fputs(" --set", stream);
         shell_put_word(sets[i], stream);
     }
-    fputs(runs && scenario_trusted ? " --trust" : "", stream);
+    fputs(runs && scenario_trusted && !given.command ? " --trust" : "", stream);
     for (size_t i = 0; runs && i < plugin_count; i++) {
         fputs(" --plugin", stream);
         shell_put_word(plugins[i], stream);
     }
+    fputs(given.command ? " --" : "", stream);
+    put_each("", given.command, stream);
     return fclose(stream) == 0 ? line : "(out of memory)";
 }

@@ -19,6 +19,7 @@ void shell_plugin_is(const char *given);
 
 /* "build/fallacy run x.json --seed 3 --set duration=5s": `words` end with NULL, and --set comes
  * before each of `sets`; --trust follows if it was given, and so does each --plugin.
+ * If words[1] is the file of given.h, the line has the rest of that system too.
  * The line is valid until the next call. */
 const char *shell_line(const char *const *words, const char *const *sets, size_t set_count);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "cli/common/given.h"
 #include "cli/common/options.h"
 #include "cli/common/recorded.h"
 #include "cli/confirm/before.h"
@@ -100,7 +101,7 @@ static bool load_shrunk(const struct confirm_words *w, const char *file, struct 
             sets[count++] = w->sets.items[i];
         }
     }
-    const bool loaded = scenario_load(scenario, file, sets, count) == SIM_OK && sets;
+    const bool loaded = given_load(scenario, file, sets, count) == SIM_OK && sets;
     free(sets);
     return loaded;
 }
@@ -569,6 +570,10 @@ static int confirm_scenario(const struct confirm_words *w)
     struct scenario scenario;
     struct failure failure = {.at_ns = w->at_ns};
     int code = EXIT_INPUT;
+    if (w->before && (given_is_compose(w->file) || given_with(w->file).command)) {
+        errors_add("--before takes a scenario that has its own test; `import` writes one");
+        return EXIT_INPUT;
+    }
     const bool loaded = options_load(&scenario, w->file, &w->sets);
     const struct before before = {w->before,
                                   w->file,

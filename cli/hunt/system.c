@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/common/given.h"
 #include "cli/hunt/declaration.h"
 #include "cli/hunt/draw.h"
 #include "cli/hunt/tree.h"
@@ -67,7 +68,7 @@ static void add_counts(const cJSON *nodes, struct completion *c, int count)
 static bool loads_with(const char *file, const struct completion *c)
 {
     struct scenario scenario;
-    const bool loads = scenario_load(&scenario, file, c->all.items, c->all.count) == SIM_OK;
+    const bool loads = given_load(&scenario, file, c->all.items, c->all.count) == SIM_OK;
     scenario_release(&scenario);
     return loads;
 }
@@ -106,7 +107,7 @@ static bool load_stated(struct hunt_system *system, const char *file,
     for (; c.all.count < sets->count; c.all.count++) {
         c.all.items[c.all.count] = sets->items[c.all.count];
     }
-    (void)!scenario_load(&system->stated, file, sets->items, sets->count);
+    (void)!given_load(&system->stated, file, sets->items, sets->count);
     system->tree = cJSON_Duplicate(system->stated.tree, true);
     scenario_release(&system->stated);
     if (cJSON_IsObject(system->tree)) {

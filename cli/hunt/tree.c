@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "cli/common/paths.h"
 #include "reports/base/errors.h"
 #include "reports/output/output.h"
 #include "scenarios/src/values/units.h"
@@ -140,19 +141,6 @@ bool tree_load(struct scenario *scenario, const cJSON *tree, const char *file)
 
 /* ---- Saving ---------------------------------------------------------------------------------- */
 
-/* The real path of a file's folder, with a final slash; "" if there is none. */
-static void folder_of(const char *file, char folder[PATH_MAX])
-{
-    char given[PATH_MAX] = "";
-    const char *slash = strrchr(file, '/');
-    SIM_APPEND(given, "%.*s.", slash ? (int)(slash - file + 1) : 0, file);
-    if (!realpath(given, folder)) {
-        folder[0] = '\0';
-    } else if (folder[1]) {
-        sim_append(folder, PATH_MAX, "/");
-    }
-}
-
 /* A setting that is a path even without a dot or slash. */
 static bool is_binary(const cJSON *value)
 {
@@ -178,7 +166,7 @@ void tree_restore_paths(cJSON *tree, const cJSON *original, const char *origin)
         (is_binary(original) || (original->string && strcmp(original->string, "product") == 0))) {
         char path[PATH_MAX];
         char real[PATH_MAX];
-        folder_of(origin, path);
+        paths_folder(origin, path);
         SIM_APPEND(path, "%s", original->valuestring);
         if (realpath(path, real)) {
             replace_texts(tree, real, original->valuestring);
@@ -226,27 +214,39 @@ static void redirect_settings(const cJSON *settings, const char *folder, const c
     }
 }
 
+/* All paths of a service or a test are relative to its folder, so only that changes. */
+static void move_folder(cJSON *group, const char *from, const char *file)
+{
+    const char *folder = tree_text(tree_get(group, "config"), "folder");
+    char path[PATH_MAX] = "";
+    char way[PATH_MAX];
+    SIM_APPEND(path, "%s%s/", folder && folder[0] == '/' ? "" : from, folder ? folder : ".");
+    paths_way(output_is_stream(file) ? "" : file, path, way);
+    if (way[0]) {
+        way[strlen(way) - 1] = '\0';
+        tree_set(tree_object(group, "config"), "folder", cJSON_CreateString(way));
+    } else {
+        cJSON_DeleteItemFromObject(tree_get(group, "config"), "folder");
+    }
+}
+
 static void move_paths(cJSON *tree, const char *origin, const char *file)
 {
     char from[PATH_MAX];
-    char to[PATH_MAX];
-    char way[PATH_MAX] = "";
-    size_t shared = 0;
-    folder_of(origin, from);
-    folder_of(file, to);
-    for (size_t i = 0; from[i] && from[i] == to[i]; i++) {
-        shared = from[i] == '/' ? i + 1 : shared;
-    }
-    for (const char *c = to + shared; *c; c++) {
-        SIM_APPEND(way, "%s", *c == '/' ? "../" : "");
-    }
-    SIM_APPEND(way, "%s", from + shared);
+    char way[PATH_MAX];
+    paths_folder(origin, from);
+    paths_way(file, origin, way);
     redirect(tree_get(tree, "plugins"), from, way);
     redirect(tree_get(tree_get(tree, "topology"), "regions"), from, way);
-    const cJSON *each;
+    cJSON *each;
     cJSON_ArrayForEach(each, tree_get(tree, "nodes"))
     {
-        redirect_settings(tree_get(each, "config"), from, way);
+        const char *kind = tree_text(each, "kind");
+        if (kind && (strcmp(kind, "service") == 0 || strcmp(kind, "test") == 0)) {
+            move_folder(each, from, file);
+        } else {
+            redirect_settings(tree_get(each, "config"), from, way);
+        }
     }
     cJSON_ArrayForEach(each, tree_get(tree, "faults"))
     {

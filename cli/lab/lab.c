@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/common/given.h"
 #include "cli/sweep/tally.h"
 #include "reports/base/errors.h"
 #include "sim/consistency/models.h"
@@ -55,7 +56,7 @@ const cJSON *lab_axis(const struct lab *lab, uint32_t axis)
 bool lab_load(const struct lab *lab, uint32_t cell, struct scenario *scenario)
 {
     const size_t count = lab->sets->count + lab->axis_count;
-    return scenario_load(scenario, lab->file, lab->cells[cell].sets, count) == SIM_OK;
+    return given_load(scenario, lab->file, lab->cells[cell].sets, count) == SIM_OK;
 }
 
 const char *lab_value(const struct lab *lab, uint32_t cell, uint32_t axis)

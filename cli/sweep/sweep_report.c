@@ -341,6 +341,7 @@ cJSON *sweep_report_object(const struct sweep_report *report)
     const struct sweep_result *result = report->result;
     cJSON *object = cJSON_CreateObject();
     (void)cJSON_AddStringToObject(object, "scenario", report->request->scenario->file);
+    result_json_warnings(object, report->request->scenario);
     result_json_u64(object, "seeds", result->seeds_done);
     result_json_seed(object, "first_seed", report->request->first_seed);
     result_json_seed(object, "last_seed", report->request->last_seed);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "cli/common/given.h"
 #include "cli/sweep/shard.h"
 #include "cli/sweep/sweep_report.h"
 #include "reports/base/errors.h"
@@ -57,7 +58,8 @@ static bool add_folder(cJSON *files, const char *path, int depth)
                    entries[i]->d_name);
         if (is_folder(file)) {
             good = good && add_folder(files, file, depth + 1);
-        } else if (options_is_scenario(entries[i]->d_name)) {
+        } else if (options_is_scenario(entries[i]->d_name) &&
+                   !given_is_compose(entries[i]->d_name)) {
             (void)cJSON_AddItemToArray(files, cJSON_CreateString(file));
         }
         free(entries[i]);

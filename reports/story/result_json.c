@@ -141,6 +141,17 @@ static void add_departures(cJSON *object, const struct sim_world *world)
     }
 }
 
+void result_json_warnings(cJSON *object, const struct scenario *scenario)
+{
+    if (scenario->ignored_keys) {
+        (void)cJSON_AddItemToObject(object, "ignored_keys",
+                                    cJSON_Duplicate(scenario->ignored_keys, true));
+    }
+    if (scenario->warnings) {
+        (void)cJSON_AddStringToObject(object, "warnings", scenario->warnings);
+    }
+}
+
 cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *world,
                        uint64_t wall_ns, bool met)
 {
@@ -158,6 +169,7 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     if (*sim_world_notes(world)) {
         (void)cJSON_AddStringToObject(object, "notes", sim_world_notes(world));
     }
+    result_json_warnings(object, scenario);
     add_departures(object, world);
     add_servers(object, world);
     (void)cJSON_AddItemToObject(object, "checks", checks_json(world));

@@ -36,4 +36,7 @@ bool result_json_print(cJSON *object);
  * Does nothing after result_json_print(). */
 void result_json_error(void);
 
+/* Add "warnings" and "ignored_keys", if the scenario has any. */
+void result_json_warnings(cJSON *object, const struct scenario *scenario);
+
 #endif

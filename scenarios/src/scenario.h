@@ -42,6 +42,7 @@ struct scenario {
     char *answer;         /* With {NAME} where a measure is to be filled in. */
     char *warnings;       /* Whole lines; NULL: none. */
     char *without_effect; /* Its keys that a product knows and the model ignores; NULL: none. */
+    struct cJSON *ignored_keys; /* Those of compose files that have no effect; NULL: none. */
     struct scenario_input *inputs;
     size_t input_count;
     struct sim_plan plan;

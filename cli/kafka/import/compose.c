@@ -5,10 +5,10 @@
 
 #include "reports/base/errors.h"
 
-struct compose {
+struct reading {
     struct survey *survey;
-    const char *file;
-    struct survey_pairs dot_env; /* The variables of .env beside the file. */
+    const char *file; /* Of the current service. */
+    struct compose compose;
 };
 
 struct service {
@@ -19,23 +19,16 @@ struct service {
     struct survey_pairs variables;
     struct script command;
     bool has_command;
-    const cJSON *missing_file; /* An env_file that cannot be read. */
 };
 
-static char *expanded(const struct compose *c, const cJSON *tree, const char *path)
+static char *text_of(const struct reading *c, const cJSON *tree, const char *path)
 {
-    return variables_expand(c->survey, yaml_tree_text(tree, path), &c->dot_env);
+    return survey_trim(survey_print(c->survey, "%s", yaml_tree_text(tree, path)));
 }
 
-/* Add the variables of a file whose name is relative to the compose file. */
-static bool read_env_file(const struct compose *c, const char *name, struct survey_pairs *found)
+static struct survey_place place_of(const struct reading *c, const cJSON *tree)
 {
-    const char *path = survey_own(c->survey, cluster_path_beside(c->file, name));
-    char *text = c->survey->read_file(path);
-    if (text) {
-        variables_collect(c->survey, path, survey_own(c->survey, text), found);
-    }
-    return text != NULL;
+    return yaml_tree_place(survey_print(c->survey, "%s", compose_file_of(&c->compose, tree)), tree);
 }
 
 /* A key that takes a list may have a single item instead. These two walk over either. */
@@ -50,27 +43,12 @@ static const cJSON *next_of(const cJSON *item)
     return item->string ? NULL : item->next;
 }
 
-static void read_environment(const struct compose *c, struct service *v)
+static void read_environment(const struct reading *c, struct service *v)
 {
-    for (const cJSON *item = first_of(v->tree, "env_file"); item; item = next_of(item)) {
-        if (!read_env_file(c, expanded(c, item, cJSON_IsObject(item) ? "path" : ""),
-                           &v->variables) &&
-            strcmp(yaml_tree_text(item, "required"), "false") != 0) {
-            v->missing_file = item;
-        }
-    }
-    const cJSON *environment = yaml_tree_get(v->tree, "environment");
-    YAML_TREE_EACH (item, environment, "") {
-        char *value = expanded(c, item, "");
-        const char *name = cJSON_IsObject(environment) ? item->string : strsep(&value, "=");
-        if (!value || cJSON_IsNull(item)) { /* The value comes from outside, if there is one. */
-            value =
-                variables_expand(c->survey, survey_print(c->survey, "${%s-}", name), &c->dot_env);
-            value = *value ? value : NULL;
-        }
-        if (value && !strpbrk(name, " \t\n:\"")) {
-            survey_add_pair(&v->variables, name, survey_trim(value),
-                            yaml_tree_place(c->file, item));
+    YAML_TREE_EACH (item, v->tree, "environment") {
+        const char *name = survey_print(c->survey, "%s", item->string);
+        if (!cJSON_IsNull(item) && !strpbrk(name, " \t\n:\"")) {
+            survey_add_pair(&v->variables, name, text_of(c, item, ""), place_of(c, item));
         } else if (survey_starts(name, "KAFKA_") && strpbrk(name, " :")) {
             survey_note(&c->survey->foreign,
                         survey_print(c->survey, "line %d of %s", item->valueint, c->file));
@@ -79,19 +57,19 @@ static void read_environment(const struct compose *c, struct service *v)
 }
 
 /* Add a command that is a list of words, or a text that Compose splits. */
-static void add_words(const struct compose *c, struct script *p, const cJSON *command,
+static void add_words(const struct reading *c, struct script *p, const cJSON *command,
                       struct script_words *words)
 {
-    p->at = command ? yaml_tree_place(c->file, command) : p->at;
+    p->at = command ? place_of(c, command) : p->at;
     YAML_TREE_EACH (item, command, "") {
-        script_add_word(words, expanded(c, item, ""));
+        script_add_word(words, text_of(c, item, ""));
     }
-    script_split(p, expanded(c, command, ""), words);
+    script_split(p, text_of(c, command, ""), words);
 }
 
 /* A service with a profile starts only on request. A health check's test begins with CMD or
  * CMD-SHELL, or is a script. */
-static bool read_commands(const struct compose *c, struct service *v)
+static bool read_commands(const struct reading *c, struct service *v)
 {
     const bool is_certain = !yaml_tree_get(v->tree, "profiles");
     struct script_words words = {0};
@@ -108,8 +86,8 @@ static bool read_commands(const struct compose *c, struct service *v)
     }
     const char *test = "";
     for (const cJSON *item = first_of(v->tree, "healthcheck test"); item; item = next_of(item)) {
-        const char *word = expanded(c, item, "");
-        hook.at = yaml_tree_place(c->file, item);
+        const char *word = text_of(c, item, "");
+        hook.at = place_of(c, item);
         test = survey_starts(word, "CMD") ? "" : survey_print(c->survey, "%.9999s %s", test, word);
     }
     hook.names_all = false;
@@ -149,7 +127,7 @@ static bool is_server(const struct service *v)
 }
 
 /* A mounted file may have settings, or be a script that Bitnami's image runs at its start. */
-static void name_mounts(const struct compose *c, const struct service *v)
+static void name_mounts(const struct reading *c, const struct service *v)
 {
     static const char *const keys[] = {"volumes", "configs", "secrets"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
@@ -166,18 +144,18 @@ static void name_mounts(const struct compose *c, const struct service *v)
     }
 }
 
-static bool take_server(const struct compose *c, const struct service *v)
+static bool take_server(const struct reading *c, const struct service *v)
 {
     const cJSON *scale = yaml_tree_get(v->tree, "deploy replicas");
     scale = scale ? scale : yaml_tree_get(v->tree, "scale");
-    const char *replicas = scale ? expanded(c, scale, "") : "1";
+    const char *replicas = scale ? text_of(c, scale, "") : "1";
     if (survey_number(replicas) < 0) {
-        return survey_refuse(
-            &(struct survey_pair){"replicas", replicas, yaml_tree_place(c->file, scale)},
-            "a whole number");
+        return survey_refuse(&(struct survey_pair){"replicas", replicas, place_of(c, scale)},
+                             "a whole number");
     }
-    if (v->missing_file) {
-        return errors_in(c->file, (uint32_t)v->missing_file->valueint,
+    const cJSON *missing_file = yaml_tree_first(v->tree, "env_file");
+    if (missing_file) {
+        return errors_in(place_of(c, missing_file).file, (uint32_t)missing_file->valueint,
                          "cannot read this env_file; put it beside the compose file, or import the "
                          "output of `docker compose config`");
     }
@@ -222,21 +200,21 @@ static bool may_create_topics(const struct service *v)
     return found;
 }
 
-static bool read_service(const struct compose *c, const cJSON *tree, bool *found)
+static bool read_service(const struct reading *c, const cJSON *tree, bool *found)
 {
-    struct service v = {.tree = tree, .at = yaml_tree_place(c->file, tree)};
+    struct service v = {.tree = tree, .at = place_of(c, tree)};
     const cJSON *extends = yaml_tree_get(tree, "extends");
-    const char *base = yaml_tree_text(extends, cJSON_IsObject(extends) ? "service" : "");
-    v.image = variables_image(expanded(c, tree, "image"), &v.release);
+    const char *base = yaml_tree_text(extends, "service");
+    v.image = variables_image(text_of(c, tree, "image"), &v.release);
     read_environment(c, &v);
     v.command = (struct script){c->survey, v.at, 1, v.image != IMAGE_UNKNOWN, has_mode(&v)};
     bool good = read_commands(c, &v);
     if (good && extends &&
         (is_server(&v) || has_setting(&v, "NODE_ID") || has_setting(&v, "BROKER_ID") ||
          strstr(base, "kafka") || strstr(base, "broker"))) {
-        good =
-            errors_in(c->file, (uint32_t)extends->valueint,
-                      "`extends` is not supported; import the output of `docker compose config`");
+        good = errors_in(c->file, (uint32_t)extends->valueint,
+                         "cannot read the service that this one extends; import the output of "
+                         "`docker compose config`");
     } else if (good && is_server(&v)) {
         good = take_server(c, &v);
         *found = true;
@@ -253,27 +231,23 @@ static bool read_service(const struct compose *c, const cJSON *tree, bool *found
 
 bool compose_read(struct survey *s, const char *file, const cJSON *document, bool *found)
 {
-    struct compose c = {s, file};
-    const cJSON *services = yaml_tree_get(document, "services");
+    struct reading c = {s, file, {.read_file = s->read_file, .keeps_unset = true}};
     bool good = true;
-    services = services ? services : document; /* The first format has them at the top. */
-    if (!cJSON_IsObject(services)) {
-        return true;
-    }
-    if (yaml_tree_get(document, "include")) {
+    /* The reader's errors are not reported, because most concern other services or keys. */
+    compose_read_document(&c.compose, file, document);
+    if (yaml_tree_first(c.compose.project, "include")) {
         SURVEY_ASSUME(s,
                       CLUSTER_UNREAD
                       "the files that %s includes may have Kafka servers or topics; import "
                       "the output of `docker compose config`.",
                       file);
     }
-    (void)read_env_file(&c, ".env", &c.dot_env);
-    YAML_TREE_EACH (service, services, "") {
-        if (good && cJSON_IsObject(service) && !survey_starts(service->string, "x-") &&
-            yaml_tree_get(services, service->string) == service) {
+    YAML_TREE_EACH (service, c.compose.project, "services") {
+        if (good && cJSON_IsObject(service) && !survey_starts(service->string, "x-")) {
+            c.file = place_of(&c, service).file;
             good = read_service(&c, service, found);
         }
     }
-    free(c.dot_env.items);
+    compose_release(&c.compose);
     return good;
 }

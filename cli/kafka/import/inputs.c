@@ -254,9 +254,27 @@ static bool read_properties(struct survey *s, const char *file, char *text)
     return good;
 }
 
+const cJSON *survey_yaml(struct survey *s, const char *file, const char *text)
+{
+    struct json_problem problem;
+    s->trees = s->trees ? s->trees : cJSON_CreateArray();
+    cJSON *documents = yaml_tree_read(text, &problem);
+    if (!cJSON_AddItemToArray(s->trees, documents)) {
+        cJSON_Delete(documents);
+        errors_in(file, problem.place.line, "%s", problem.message);
+        return NULL;
+    }
+    return documents;
+}
+
+struct survey_place yaml_tree_place(const char *file, const cJSON *tree)
+{
+    return (struct survey_place){file, tree ? (uint32_t)tree->valueint : 0};
+}
+
 static bool read_documents(struct survey *s, const char *file, const char *text)
 {
-    const cJSON *documents = yaml_tree_read(s, file, text);
+    const cJSON *documents = survey_yaml(s, file, text);
     bool good = documents != NULL, found = false;
     s->unread_kind = NULL;
     YAML_TREE_EACH (document, documents, "") {

@@ -1,7 +1,7 @@
 /* What the inputs of `fallacy kafka import` say about a cluster.
  *
  *     inputs.c     detects the format of a file, and calls its reader
- *     yaml_tree.c  reads YAML and JSON for compose.c, strimzi.c and kcat.c
+ *     compose.c    finds the servers and topics in a compose file
  *     script.c     reads the shell scripts that create topics and change configs
  *     variables.c  turns the KAFKA_* variables of an image into settings
  *     printed.c    reads the settings that kafka-configs.sh and a starting broker print
@@ -16,14 +16,13 @@
 #include <cjson/cJSON.h>
 
 #include "cli/kafka/cluster/cluster.h"
+#include "scenarios/src/compose/compose.h"
 #include "scenarios/src/values/suggest.h"
 
 #define SURVEY_ALL (-1) /* In place of a server's id: every server. */
 #define SURVEY_SERVERS_MAX (2 * KAFKA_BROKERS_MAX)
 #define SURVEY_ADD_LISTING "add the output of `kafka-topics.sh --describe`"
 #define SURVEY_ADD_LOG "add a broker's log, which has all its settings"
-#define IS_ONE_OF(word, ...) suggest_is_listed((const char *const[]){__VA_ARGS__, NULL}, word)
-#define VARIABLE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 
 /* If the lines of a file suggest several formats, the first of these is taken. */
 enum survey_format {
@@ -215,16 +214,8 @@ void survey_choose_settings(struct survey *s);
 
 /* ---- The readers; they may change the text, which the survey owns --------------------------- */
 
-/* An array of the documents, owned by the survey; NULL after a message. Scalars are strings or
- * null, and aliases and merge keys are resolved. A mapping may repeat a key; the last counts. */
-const cJSON *yaml_tree_read(struct survey *s, const char *file, const char *text);
-/* Follow a path of keys between blanks, such as "spec kafka"; NULL if there is nothing. */
-const cJSON *yaml_tree_get(const cJSON *tree, const char *path);
-const char *yaml_tree_text(const cJSON *tree, const char *path); /* "" unless it is a scalar. */
-/* Loop over the items, or the members, at a path. */
-#define YAML_TREE_EACH(item, tree, path)                                                           \
-    for (const cJSON *(item) = yaml_tree_first(tree, path); item; (item) = (item)->next)
-const cJSON *yaml_tree_first(const cJSON *tree, const char *path);
+/* The result of yaml_tree_read(), owned by the survey; NULL after a message. */
+const cJSON *survey_yaml(struct survey *s, const char *file, const char *text);
 struct survey_place yaml_tree_place(const char *file, const cJSON *tree);
 
 /* `found` is set if the document has a Kafka server. */
@@ -270,11 +261,6 @@ enum image { IMAGE_UNKNOWN, IMAGE_OTHER_KAFKA, IMAGE_APACHE, IMAGE_BITNAMI, IMAG
 
 /* The kind of an image, and in `release` the Kafka release of its tag, or 0. */
 enum image variables_image(const char *name, uint32_t *release);
-/* Add the variables of an env file, a shell script or a `docker run` command. */
-void variables_collect(struct survey *s, const char *file, char *text, struct survey_pairs *found);
-/* Replace $NAME, ${NAME} and ${NAME:-DEFAULT} as Docker Compose does: from the environment, else
- * from `known`. A variable without a value stays, as ${NAME}. */
-char *variables_expand(struct survey *s, const char *text, const struct survey_pairs *known);
 /* Take a server with these variables, or `count` servers without an id; a `count` of 0 is for a
  * file that does not list the cluster. */
 bool variables_configure(struct survey *s, const struct survey_pairs *variables, enum image image,

@@ -12,8 +12,6 @@
 #define PREFIX "KAFKA_"
 #define BITNAMI_PREFIX "KAFKA_CFG_"
 #define GENERATED_ID 1001 /* The first above reserved.broker.max.id. */
-#define NESTING_MAX 8
-#define VALUE_MAX 65536 /* In a longer text the remaining variables stay as they are. */
 
 enum image variables_image(const char *name, uint32_t *release)
 {
@@ -42,59 +40,25 @@ enum image variables_image(const char *name, uint32_t *release)
     return image;
 }
 
-/* ---- Expansion ----------------------------------------------------------------------------- */
+/* ---- Variables in scripts, Dockerfiles and `docker run` commands ---------------------------- */
 
-/* The brace that closes the one before `text`, or the end. */
-static const char *closing_brace(const char *text, const char *end)
+/* A variable without a value stays, as ${NAME}. */
+static char *expand(struct survey *s, const char *text, const struct survey_pairs *known)
 {
-    for (uint32_t open = 1; text < end; text++) {
-        open += (uint32_t)(*text == '{') - (uint32_t)(*text == '}');
-        if (open == 0) {
-            break;
+    struct compose c = {.keeps_unset = true};
+    cJSON *values = cJSON_CreateObject();
+    for (uint32_t i = strchr(text, '$') ? known->count : 0; i-- > 0;) {
+        if (strstr(text, known->items[i].key)) {
+            (void)cJSON_AddItemToObject(values, known->items[i].key,
+                                        cJSON_CreateStringReference(known->items[i].value));
         }
     }
-    return text;
+    char *result = survey_print(
+        s, "%s", compose_expand(&c, &(struct compose_scope){{values}, NULL}, NULL, text));
+    cJSON_Delete(values);
+    compose_release(&c);
+    return survey_trim(result);
 }
-
-static void expand(FILE *out, const char *text, const char *end, const struct survey_pairs *known,
-                   uint32_t nesting)
-{
-    while (text < end) {
-        const bool braced = *text == '$' && text[1] == '{';
-        const char *start = text + 1 + braced;
-        const size_t length = *text == '$' ? strspn(start, VARIABLE_LETTERS) : 0;
-        if (length == 0 || start + length > end || nesting == NESTING_MAX) {
-            (void)fputc(*text, out);
-            text += *text == '$' && text[1] == '$' ? 2 : 1;
-            continue;
-        }
-        char name[200];
-        (void)snprintf(name, sizeof name, "%.*s", (int)length, start);
-        const char *last = braced ? closing_brace(start, end) : start + length;
-        const struct survey_pair *pair = survey_pair(known, name);
-        const char *value = getenv(name);
-        value = value || !pair ? value : pair->value;
-        const char *sign = start + length + (braced && start[length] == ':');
-        const bool is_set = value && (*value || sign == start + length);
-        if (sign < last && *sign == (is_set ? '+' : '-')) {
-            expand(out, sign + 1, last, known, nesting + 1);
-        } else if (is_set && (size_t)ftell(out) + strlen(value) < VALUE_MAX) {
-            (void)fputs(value, out);
-        } else if (sign >= last || *sign != '+') {
-            (void)fprintf(out, "${%s}", name);
-        }
-        text = last + (braced && last < end);
-    }
-}
-
-char *variables_expand(struct survey *s, const char *text, const struct survey_pairs *known)
-{
-    struct cluster_text result;
-    expand(cluster_text_begin(&result), text, text + strlen(text), known, 0);
-    return survey_trim(survey_own(s, cluster_text_end(&result)));
-}
-
-/* ---- Files of variables -------------------------------------------------------------------- */
 
 /* A shell and a Dockerfile allow several assignments on a line. */
 static size_t length_before_assignment(const char *text, size_t length)
@@ -132,7 +96,7 @@ static char *take_variable(struct survey *s, char *text, const char *ends, struc
     size = *quote ? size : length_before_assignment(value, size);
     const char *raw = survey_print(s, "%.*s", (int)size, value);
     survey_add_pair(found, survey_print(s, "%.*s", (int)length, name),
-                    *quote == '\'' ? raw : variables_expand(s, raw, found), at);
+                    *quote == '\'' ? raw : expand(s, raw, found), at);
     return value + size + (value[size] != '\0');
 }
 
@@ -154,7 +118,7 @@ static bool take_options(struct survey *s, char *line, struct survey_place at,
     return any;
 }
 
-void variables_collect(struct survey *s, const char *file, char *text, struct survey_pairs *found)
+static void collect(struct survey *s, const char *file, char *text, struct survey_pairs *found)
 {
     struct survey_place at = {file, 1};
     for (char *line; (line = survey_line(&text)); at.line++) {
@@ -371,7 +335,7 @@ bool variables_read(struct survey *s, const char *file, char *text)
     if (strstr(text, "kafka-topics") || strstr(text, "kafka-configs")) {
         script_read(&script, text, true);
     }
-    variables_collect(s, file, text, &variables);
+    collect(s, file, text, &variables);
     bool good = !script.failed;
     for (uint32_t i = 0; good && i < variables.count; i++) {
         const struct survey_pair *v = &variables.items[i];

@@ -57,7 +57,7 @@ static cJSON *read_objects(struct survey *s, const char *file, const char *given
         (void)fprintf(stream, "%.*s,", (int)(from - start), start);
     }
     (void)fputc(']', stream);
-    const cJSON *documents = yaml_tree_read(s, file, survey_own(s, cluster_text_end(&yaml)));
+    const cJSON *documents = survey_yaml(s, file, survey_own(s, cluster_text_end(&yaml)));
     if (!documents) {
         errors_in(file, 0, "expected the JSON that Kafka's tool prints; is it cut off?");
     }

@@ -276,6 +276,7 @@ void scenario_release(struct scenario *scenario)
     free(scenario->lesson);
     free(scenario->answer);
     free(scenario->without_effect);
+    cJSON_Delete(scenario->ignored_keys);
     free(scenario->warnings);
     free(scenario->source);
     free(scenario->errors);

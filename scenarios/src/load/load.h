@@ -55,6 +55,8 @@ char *load_path(const struct load *l, const char *name);
 /* The text of a file that the scenario names at `at`, to be freed; NULL after an error. */
 char *load_named_file(struct load *l, const struct json_at *at, const char *name,
                       enum decode_fallback fallback);
+/* Let a recording keep the digest of a file that was read in another way. */
+void load_add_input(struct load *l, const char *name, const char digest[SHA256_TEXT_BYTES]);
 /* Add a part of that file to what a recording keeps of it. */
 void load_keep(struct load *l, const char *name, const char *text);
 /* If the key (`at_key`) or the string at `at` is `known` in another letter case, correct it in the

@@ -130,6 +130,9 @@ static const struct sim_knob nodes_keys[] = {
     NEED("kind", "kind_name", "The node kind; see `fallacy list nodes`."),
     KEY("name", "name", "The group's name. Only a test may omit it."),
     COUNT("count", 1, SIM_NODES_MAX, 1, "The number of nodes."),
+    KEY("compose", "compose",
+        "For a service or test, the source of its settings: compose \"files\" in its folder, "
+        "\"profiles\", the \"service\", and the \"variables\" that must be set. \"config\" wins."),
     KEY("zone", "text", "The zone; optional if there is only one."),
     KEY("zones", "text+", "Zones, assigned round-robin."),
     KEY("start", "node_start",

@@ -3,6 +3,7 @@
 
 #include "nodes/base/settings.h"
 #include "nodes/supervisor/machine.h"
+#include "scenarios/src/compose/compose_scenario.h"
 #include "scenarios/src/services/services.h"
 #include "sim/plan/configuration.h"
 
@@ -281,7 +282,17 @@ void load_service(struct load *l, const struct json_at *group, struct sim_plan_n
     service->next = kept_services;
     kept_services = service;
     l->service_count++;
-    load_settings(&(struct service_load){l, json_member(group, "config"), service}, group);
+    struct service_load s = {l, json_member(group, "config"), service};
+    if (!json_member(group, "compose").json) {
+        load_settings(&s, group);
+    } else {
+        cJSON *config = compose_load_group(l, group);
+        s.config.json = config;
+        if (config) {
+            load_settings(&s, group);
+        }
+        cJSON_Delete(config);
+    }
     service->kind.setting_count = 0;
     node->kind = &service->kind;
 }

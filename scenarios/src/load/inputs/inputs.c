@@ -27,7 +27,7 @@ static struct scenario_input *find_input(const struct scenario *scenario, const 
     return NULL;
 }
 
-static void add_input(struct load *l, const char *name, const char digest[SHA256_TEXT_BYTES])
+void load_add_input(struct load *l, const char *name, const char digest[SHA256_TEXT_BYTES])
 {
     struct scenario *s = l->scenario;
     if (find_input(s, name)) {
@@ -58,7 +58,7 @@ char *load_named_file(struct load *l, const struct json_at *at, const char *name
     for (size_t i = 0; i < l->stored_count; i++) {
         if (l->stored[i].used && strcmp(l->stored[i].name, name) == 0) {
             char *text = NULL;
-            add_input(l, name, l->stored[i].digest);
+            load_add_input(l, name, l->stored[i].digest);
             extend(l, &text, l->stored[i].used);
             return text;
         }
@@ -70,7 +70,7 @@ char *load_named_file(struct load *l, const struct json_at *at, const char *name
     char *bytes = path ? load_read_input(path, &size_bytes, &why, digest) : NULL;
     const bool fits = bytes && size_bytes <= JSON_SIZE_MAX;
     if (fits) {
-        add_input(l, name, digest);
+        load_add_input(l, name, digest);
     }
     char *text = fits ? decode_text(bytes, &size_bytes, fallback) : NULL;
     l->out_of_memory |= !path || (fits && !text);
