@@ -266,6 +266,7 @@ static int run_recorded(const struct run_request *request, const struct scenario
     } else {
         cJSON *object = result_json_run(scenario, world, wall_ns, result.met);
         (void)cJSON_AddBoolToObject(object, "stopped", result.stopped);
+        result_json_warnings(object, scenario);
         gaps_json(&result.gaps, object);
         if (end == RUNNER_IMPOSSIBLE) {
             add_errors(object);

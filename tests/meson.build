@@ -168,6 +168,7 @@ if not get_option('core_only')
     'stores/ladder': [program_dep],
     'stores/ordering': [cli_dep],
     'stores/orders': [cli_dep],
+    'services/compose': [cli_dep, program_dep],
     'stores/services': [cli_dep],
   }
   # AddressSanitizer refuses the flag that keeps the symbols of plug-ins and program apart.

@@ -169,7 +169,6 @@ cJSON *result_json_run(const struct scenario *scenario, const struct sim_world *
     if (*sim_world_notes(world)) {
         (void)cJSON_AddStringToObject(object, "notes", sim_world_notes(world));
     }
-    result_json_warnings(object, scenario);
     add_departures(object, world);
     add_servers(object, world);
     (void)cJSON_AddItemToObject(object, "checks", checks_json(world));

@@ -53,6 +53,62 @@ def run(*nodes, code=0, says=(), **keys):
     return fallacy("run", "s.json", "--trust", code=code, says=says)
 
 
+# ---- Compose files
+
+
+def write_project():
+    Path("p").mkdir()
+    Path("p/compose.yaml").write_text("""services:
+  db:
+    command: sh -c 'echo ${FILED} ${SHELLS} $$OWN $$LISTED; sleep 999'
+    environment: {OWN: hunter2-own}
+    env_file: db.env
+    init: true
+""")
+    Path("p/more.yaml").write_text("services: {db: {hostname: h}}")
+    Path("p/.env").write_text("FILED=hunter2-filed")
+    Path("p/db.env").write_text("LISTED=hunter2-listed")
+    return partial(fallacy, SHELLS="hunter2-shell")
+
+
+def test_a_compose_file_equals_its_import_in_any_checkout():
+    given = write_project()
+    command = ["--", "test", "-f", "db.env"]
+    first = json.loads(given("run", "p/compose.yaml", "--json", *command))
+    assert first["ignored_keys"] == ["db.init"]
+    Path("p/saved").mkdir()
+    given("import", "p/compose.yaml", "--out", "p/saved/s.json", *command)
+    Path("p").rename("q")
+    given("run", "q/saved/s.json", "--trust", says=[first["hash"], "no effect: db.init"])
+    given("run", "q/saved/s.json", "--", "false", code=1)
+    given("run", "q/saved/s.json", code=2, says=["--trust"])
+    fallacy("run", "q/saved/s.json", "--trust", code=2, says=["compose.yaml:3: the variable SHELLS is missing"])
+    Path("q/db.env").write_text("")
+    given("run", "q/saved/s.json", "--trust", code=2, says=["LISTED is missing"])
+    fallacy("run", "q/compose.yaml", "--trust", "--set", "duration=2s", says=["SHELLS is not set"])
+    given("import", "q/compose.yaml", "--out", "bare.json")
+    given("run", "bare.json", *command)
+    given("run", "bare.json", "--set", "nodes[0].kind=echo", code=2, says=["only a service or a test"])
+
+
+def test_a_compose_file_replays_and_keeps_its_secrets():
+    given = write_project()
+    command = ["--", "sleep 1; cat .env db.env; false"]
+    text = given("run", "p/compose.yaml", "--out", "r.db", "--level", "trace", *command, code=1)
+    text += given("shrink", "p/compose.yaml", "--out", "small.json", "--budget", "200", *command)
+    text += given("explain", "p/compose.yaml", *command)
+    text += given("export", "r.db", "--format", "scenario", "--out", "-", "--trust")
+    text += given("run", "small.json", "--trust")
+    assert "hunter2" not in text + Path("small.json").read_text() + Path("r.db").read_text("latin-1")
+    given("sweep", "p/compose.yaml", "p/more.yaml", "--profile", "x", "--seeds", "1..1", "--", "false", code=1,
+          says=["p/compose.yaml p/more.yaml --profile x --seed 1", "-- false"])
+    Path("p/compose.yaml").write_text(Path("p/compose.yaml").read_text() + "# A change.")
+    os.chdir("p")
+    given("replay", "../r.db", "--trust", says=["identical", "compose.yaml has changed"])
+    Path("../r.db").rename("r.db")
+    given("replay", "r.db", "--trust", code=2, says=["in the folder that has p/compose.yaml"])
+
+
 # ---- Tests
 
 

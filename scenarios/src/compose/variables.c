@@ -196,6 +196,11 @@ static char *take_line(struct env_file *f)
     return compose_print(f->compose, "%.*s", (int)length, f->rest - length);
 }
 
+static bool starts_comment(const char *text)
+{
+    return *text != '\t' && decode_blank(text) && text[decode_blank(text)] == '#';
+}
+
 static const char *take_value(struct env_file *f)
 {
     if (f->is_raw) {
@@ -206,7 +211,7 @@ static const char *take_value(struct env_file *f)
         return take_quoted(f);
     }
     char *value = take_line(f), *end = value;
-    for (char *at = value; *at && strncmp(at, " #", 2) != 0;) {
+    for (char *at = value; *at && !starts_comment(at);) {
         const size_t blank = decode_blank(at);
         at += blank ? blank : 1;
         end = blank ? end : at;

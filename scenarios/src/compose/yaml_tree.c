@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <yaml.h>
 
+#include "scenarios/src/text/decode.h"
+
 #define TREE_MIB_MAX 128 /* With all aliases expanded. */
 #define NODE_BYTES 100   /* What a node costs besides its text. */
 #define DEPTH_MAX 100
@@ -61,6 +63,12 @@ static bool explain(const struct reader *r, uint32_t line, const char *problem)
         if (number == line && memchr(at, '\t', (size_t)(start - at))) {
             return fail(r, line,
                         "YAML does not allow tabs in the indentation; replace them with spaces");
+        }
+        if (is_near && memmem(at, length, NO_BREAK_SPACE, strlen(NO_BREAK_SPACE))) {
+            return fail(r, number, "this line has a no-break space; replace it with a plain one");
+        }
+        if (number == line && *start == '`') {
+            return fail(r, line, "this line is Markdown, not YAML; remove it");
         }
         at += length + (at[length] == '\n');
     }

@@ -95,6 +95,12 @@ void load_review_services(struct load *l, const struct json_at *root)
     if (from_test && l->groups_are_known && !sim_plan_test(l->plan)) {
         load_error(l, &origin, "the scenario has no node of the kind test");
     }
+    JSON_EACH (group, &nodes) {
+        const struct json_at compose = json_member(&group, "compose");
+        if (compose.json && l->groups_are_known && !service_at(l->plan, group.index)) {
+            load_error_key(l, &compose, "only a service or a test can come from a compose file");
+        }
+    }
     if (l->service_count == 0 || !l->groups_are_known) {
         return;
     }

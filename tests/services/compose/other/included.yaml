@@ -1,0 +1,2 @@
+services:
+  test: {image: busybox, command: echo $INNER $FILED, healthcheck: {test: [NONE]}}
