@@ -3,9 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/account/account.h"
+#include "cli/account/departures.h"
 #include "cli/common/command.h"
 #include "cli/common/options.h"
 #include "cli/common/recorded.h"
+#include "cli/common/shell_word.h"
 #include "reports/base/errors.h"
 #include "reports/explain/explain.h"
 #include "reports/explain/inevitable_report.h"
@@ -41,6 +44,9 @@ static void print_words(const struct scenario *scenario, uint64_t seed,
            sim_verdict_name(state->judged ? state->verdict : SIM_VIOLATED),
            story_time(state->at_ns, when));
     story_detail(state->detail, stdout);
+    if (!lines) {
+        return;
+    }
     printf("\nWhat led to it:\n");
     if (first > 0) {
         printf("  %12s  %zu earlier cause%s; --all shows them\n", "...", first, SIM_PLURAL(first));
@@ -52,8 +58,7 @@ static void print_words(const struct scenario *scenario, uint64_t seed,
 
 static bool print_json(const struct scenario *scenario, uint64_t seed,
                        const struct sim_check_state *state, const char *check,
-                       const struct explain_line *lines, size_t first, size_t count,
-                       cJSON *inevitable)
+                       const struct explain_line *lines, size_t first, size_t count, cJSON *more)
 {
     cJSON *object = cJSON_CreateObject();
     (void)cJSON_AddStringToObject(object, "scenario", scenario->file);
@@ -73,9 +78,10 @@ static bool print_json(const struct scenario *scenario, uint64_t seed,
         result_json_text(cause, "node", known ? scenario->plan.nodes[lines[i].node].name : NULL);
         (void)cJSON_AddStringToObject(cause, "words", lines[i].words);
     }
-    if (inevitable) {
-        (void)cJSON_AddItemToObject(object, "inevitable", inevitable);
+    while (more && more->child) { /* Each keeps its key. */
+        (void)cJSON_AddItemToArray(object, cJSON_DetachItemViaPointer(more, more->child));
     }
+    cJSON_Delete(more);
     return result_json_print(object);
 }
 
@@ -113,8 +119,23 @@ static void say_nothing_to_explain(const struct explain_request *request,
               names);
 }
 
+static void print_account(const struct explain_request *request, const struct account *account,
+                          uint64_t seed)
+{
+    char number[24] = "";
+    SIM_APPEND(number, "%" PRIu64, seed);
+    const char *const run[] = {"run", request->file, "--seed", number, NULL};
+    const char *const replay[] = {"replay", request->file, NULL};
+    account_print(account, request->all ? SIZE_MAX / 2 : ACCOUNT_LINES_BRIEF, stdout);
+    printf("\n%sReplay it: %s\n", request->all ? "" : "`explain --all` shows every line.\n",
+           shell_line(options_is_scenario(request->file) ? run : replay, request->sets.items,
+                      request->sets.count));
+}
+
+/* With an `account`, that replaces the causes, which would be single packets. */
 static int report(const struct explain_request *request, const struct scenario *scenario,
-                  struct runner *runner, struct explain *explain, const struct sim_world *world)
+                  struct runner *runner, struct explain *explain, const struct account *account,
+                  const struct sim_world *world)
 {
     const struct explain_line *lines;
     size_t count;
@@ -137,9 +158,15 @@ static int report(const struct explain_request *request, const struct scenario *
     const struct sim_check_state state = *sim_world_check(world, found->group, found->check);
     const uint64_t seed = sim_world_seed(world);
     const size_t first = request->all || count <= LINES_SHOWN ? 0 : count - LINES_SHOWN;
+    struct departures departures = {0};
+    departures_add_run(&departures, world);
     if (!request->json) {
         char others[400];
-        print_words(scenario, seed, &state, check, lines, first, count);
+        print_words(scenario, seed, &state, check, account ? NULL : lines, first, count);
+        if (account) {
+            print_account(request, account, seed);
+        }
+        departures_print(&departures, stdout);
         printf("\nTo stop there in a debugger, add --stop-at %" PRIu64 " to `fallacy run`.\n",
                state.event);
         if (*name_violated(world, check, others, sizeof others)) {
@@ -160,11 +187,15 @@ static int report(const struct explain_request *request, const struct scenario *
         return EXIT_INPUT;
     }
     if (request->json) {
-        cJSON *inevitable =
-            request->inevitable ? inevitable_json(&measured, &asked, explain) : NULL;
-        return print_json(scenario, seed, &state, check, lines, first, count, inevitable)
-                   ? EXIT_MET
-                   : EXIT_FAULT;
+        cJSON *more = cJSON_CreateObject();
+        (void)cJSON_AddItemToObject(
+            more, "inevitable",
+            request->inevitable ? inevitable_json(&measured, &asked, explain) : NULL);
+        (void)cJSON_AddItemToObject(more, "account",
+                                    account ? account_json(account, ACCOUNT_LINES_FULL) : NULL);
+        departures_json(&departures, more);
+        return print_json(scenario, seed, &state, check, lines, first, count, more) ? EXIT_MET
+                                                                                    : EXIT_FAULT;
     }
     if (request->inevitable) {
         inevitable_print(&measured, &asked, explain);
@@ -180,18 +211,21 @@ static int explain_once(const struct explain_request *request, const struct scen
 {
     struct runner runner = {0};
     struct explain *explain = explain_new(&scenario->plan);
-    struct sim_world *world;
+    struct sim_world *world = NULL;
+    struct account *account = NULL;
     uint64_t wall_ns;
     int code = EXIT_INPUT;
     if (explain) {
         explain_only(explain, check);
         explain_watch(explain, &world);
+        account = account_new(&scenario->plan, &world, explain_sink(explain));
     }
     const bool made = explain && runner_init_watched(&runner, &scenario->plan);
     /* As in the recorded run, to reach the same limit. */
     runner.keeps_history = recorded && recorded->run.level != RECORDING_OUTCOME;
     const enum runner_end end =
-        made ? runner_run(&runner, &scenario->plan, seed, explain_sink(explain), &world, &wall_ns)
+        made ? runner_run(&runner, &scenario->plan, seed,
+                          account ? account_sink(account) : explain_sink(explain), &world, &wall_ns)
              : RUNNER_IMPOSSIBLE;
     if (end == RUNNER_IMPOSSIBLE) {
         errors_in(scenario->file, 0, "%s",
@@ -202,10 +236,11 @@ static int explain_once(const struct explain_request *request, const struct scen
     } else if (check != request->check && !explain_check(explain)) {
         code = EXIT_UNMET;
     } else {
-        code = report(request, scenario, &runner, explain, world);
+        code = report(request, scenario, &runner, explain, account, world);
     }
     explain_free(explain);
     runner_release(&runner);
+    account_free(account);
     return code;
 }
 

@@ -56,11 +56,15 @@ const struct command commands[] = {
     {running, "hunt", "SCENARIO [OPTION]... [-- COMMAND...]",
      "Searches a system for bugs, and saves each as a regression test.",
      OPTIONS({"for", "DURATION", "how long to search, such as 10min (default: 1min; with --seeds, no limit)"},
-        {"survives", "FAMILY,...", "also draw these fault families, such as crash,kill"},
+        {"survives", "FAMILY,...", "also draw these fault families, such as crash,kill,clock_step"},
+        {"faults", "FAMILY,...", "with a test: draw only these (default: lost_reply, kill, hold, "
+            "disconnect, pause, delay, partition, operations, upgrade)"},
+        {"spare", "SERVICE,...", "with a test: no fault strikes these, or their links"},
+        {"accept", "TEXT", "with a test: a failure with this text is no finding; may be repeated"},
         {"out", "FOLDER", "where to save the findings (default: findings)"},
         {"findings", "N", "stop at so many findings (default: 64)"},
         {"budget", "N", "events to spend on the test of each finding (default: 40 million); a run "
-            "of programs counts as 500,000; 0 saves only the failing run"},
+            "of programs counts as 500,000, with a test as 2 million; 0 saves only the failing run"},
         {"seeds", "A..B", "the first and the last seed (default: from 1 on)"},
         {"shard", "I/N", "search only part I of N of the seeds, as in sweep"},
         JOBS, SET, PROFILE, CODE, JSON),

@@ -15,6 +15,8 @@
 #include "reports/story/story.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
+#include "scenarios/src/write/write.h"
+#include "sim/world/tests.h"
 
 bool shrink_save(struct shrink *s, const char *text)
 {
@@ -212,23 +214,80 @@ static bool has_servers(const struct sim_plan *plan)
     return found;
 }
 
-/* Write a regression test for the failure that `s` has found. */
-static int write_test(const struct shrink_request *request, const struct shrink *s)
+/* Replace the swarm and all ranges by the faults that the seed has drawn. */
+static void state_faults(struct shrink *s, cJSON *tree)
 {
-    struct lasting lasting = {.origin = s->original->file,
-                              .failure = &s->target,
-                              .budget = request->budget_given ? request->budget : LASTING_BUDGET};
+    struct sim_plan plan = s->best;
+    struct sim_world *world;
+    const char *problem;
+    size_t count;
+    if (runner_begin(&s->runner, &s->best, s->original_seed, NULL, &world) == RUNNER_IMPOSSIBLE) {
+        return;
+    }
+    plan.faults = (struct sim_fault *)(uintptr_t)sim_world_faults(world, &count);
+    plan.fault_count = (uint32_t)count;
+    char *text = scenario_write(&plan, &(struct scenario_words){"-", "-"}, &problem);
+    cJSON *written = cJSON_Parse(text);
+    if (written) {
+        tree_set(tree, "faults", cJSON_Duplicate(tree_array(written, "faults"), true));
+        cJSON_DeleteItemFromObjectCaseSensitive(tree, "swarm");
+    }
+    cJSON_Delete(written);
+    free(text);
+    runner_forget(&s->runner);
+}
+
+/* False after a message. */
+static bool make_lasting(const struct shrink_request *request, struct shrink *s,
+                         struct lasting *lasting)
+{
+    *lasting = (struct lasting){.origin = s->original->file,
+                                .failure = &s->target,
+                                .budget = request->budget_given ? request->budget : LASTING_BUDGET,
+                                .only_mildest = !request->test};
     cJSON *starts = cJSON_CreateArray();
-    if (!cJSON_AddItemToArray(starts, cJSON_Duplicate(s->original->tree, true))) {
-        cJSON_Delete(starts);
-        errors_no_memory();
+    const bool good = cJSON_AddItemToArray(starts, cJSON_Duplicate(s->original->tree, true));
+    if (good) {
+        tree_set_seed(starts->child, s->original_seed);
+        if (sim_plan_test(&s->best)) {
+            state_faults(s, starts->child);
+        }
+        lasting_make(lasting, starts);
+    }
+    cJSON_Delete(starts);
+    return good || errors_no_memory();
+}
+
+/* A test needs all its services, so only the faults shrink. */
+static void shrink_with_test(const struct shrink_request *request, struct shrink *s)
+{
+    struct lasting lasting;
+    struct scenario mildest = {0};
+    struct sim_plan plan;
+    if (make_lasting(request, s, &lasting) &&
+        tree_load(&mildest, lasting.mildest, lasting.origin) &&
+        sim_plan_copy(&plan, &mildest.plan) == SIM_OK) {
+        s->budget = UINT64_MAX;
+        (void)shrink_try(s, &plan);
+        s->tries += lasting.tries;
+        s->runs += lasting.tries;
+        s->kept += lasting.kept;
+    }
+    scenario_release(&mildest);
+    cJSON_Delete(lasting.mildest);
+    cJSON_Delete(lasting.test);
+}
+
+/* Write a regression test for the failure that `s` has found. */
+static int write_test(const struct shrink_request *request, struct shrink *s)
+{
+    struct lasting lasting;
+    if (!make_lasting(request, s, &lasting)) {
         return EXIT_FAULT;
     }
-    tree_set_seed(starts->child, s->original_seed);
-    lasting_make(&lasting, starts);
     const bool saved = tree_save(lasting.test, lasting.origin, request->out);
     cJSON_Delete(lasting.test);
-    cJSON_Delete(starts);
+    cJSON_Delete(lasting.mildest);
     if (!saved) {
         return EXIT_INPUT;
     }
@@ -243,11 +302,14 @@ static int write_test(const struct shrink_request *request, const struct shrink 
         return result_json_print(object) ? EXIT_MET : EXIT_FAULT;
     }
     const char *const words[] = {"test", request->out, NULL};
-    printf("%s failed in %" PRIu64 " of %" PRIu64 " new seeds. The test runs %" PRIu64
-           " seed%s%s.\nRun it: %s\n",
-           s->target.check.text, lasting.hits, lasting.runs, lasting.seeds,
+    if (!sim_plan_test(&s->best)) {
+        printf("%s failed in %" PRIu64 " of %" PRIu64 " new seeds. ", s->target.check.text,
+               lasting.hits, lasting.runs);
+    }
+    printf("The test runs %" PRIu64 " seed%s%s.\nRun it: %s\n", lasting.seeds,
            SIM_PLURAL(lasting.seeds),
-           lasting.reliable ? "" : ", and may miss the bug after other changes",
+           lasting.reliable || lasting.is_widened ? ""
+                                                  : ", and may miss the bug after other changes",
            shell_line(words, NULL, 0));
     return EXIT_MET;
 }
@@ -276,7 +338,11 @@ static int shrink_scenario(const struct shrink_request *request, const struct sc
     if (fails && request->test) {
         code = write_test(request, &s);
     } else if (fails) {
-        shrink_all(&s);
+        if (sim_plan_test(&scenario->plan)) {
+            shrink_with_test(request, &s);
+        } else {
+            shrink_all(&s);
+        }
         s.done = true;
         if (output_is_stream(s.out)) {
             (void)shrink_write(&s); /* An error stays with `s`. */

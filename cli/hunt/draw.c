@@ -326,6 +326,11 @@ cJSON *hunt_draw(const struct hunt_system *system, uint64_t seed, bool calm)
     (void)cJSON_AddStringToObject(d.tree, "why", "The system must survive these faults.");
     tree_set_seed(d.tree, seed);
     tree_merge(d.tree, system->tree);
+    if (system->wishes) {
+        draw_for_tests(&d, seed, calm);
+        draw_torn_writes(&d);
+        return d.tree;
+    }
     d.asked = draw_asked(&d);
     for (uint32_t g = 0; g < d.plan->group_count; g++) {
         choose(&d, g, system->declared[g], false);

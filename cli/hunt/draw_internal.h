@@ -55,5 +55,7 @@ void draw_clients(struct draw *d, bool calm);
 
 /* Add the faults. This may change the duration, and settle_ns. */
 void draw_faults(struct draw *d);
+/* All that is drawn for a scenario with a test. */
+void draw_for_tests(struct draw *d, uint64_t seed, bool calm);
 
 #endif

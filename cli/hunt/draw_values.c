@@ -34,8 +34,9 @@ cJSON *draw_selector(const struct draw *d, uint32_t group, const char *role)
     }
     const cJSON *count =
         tree_get(cJSON_GetArrayItem(tree_get(d->tree, "nodes"), (int)group), "count");
-    if (role && cJSON_IsNumber(count) && count->valueint == 1 &&
-        sim_plan_group_kind(d->plan, group)->stopped) {
+    const bool is_single = d->system->wishes ? d->plan->groups[group].node_count == 1
+                                             : cJSON_IsNumber(count) && count->valueint == 1;
+    if (role && is_single && sim_plan_group_kind(d->plan, group)->stopped) {
         role = "any"; /* A single server has no followers. */
     }
     const bool both = role && d->plan->group_count > 1;

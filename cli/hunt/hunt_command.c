@@ -16,12 +16,14 @@
 #include "cli/sweep/shard.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
+#include "reports/output/output.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/values/units.h"
 #include "sim/base/text.h"
 
 #define SEEDS_LAST UINT64_C(1000000000)
+#define PAGES_MAX 4              /* Of a hunt with a test, because each takes three runs. */
 #define OUT_MAX (PATH_MAX - 256) /* Leaves room for the names of files. */
 
 static bool read_words(struct hunt *h, int argc, char **argv)
@@ -39,7 +41,10 @@ static bool read_words(struct hunt *h, int argc, char **argv)
     s->last_seed = SEEDS_LAST;
     const struct option_row options[] = {
         {"for", OPTION_TEXT, &length, NULL},
-        {"survives", OPTION_TEXT, &h->survives, NULL},
+        {"survives", OPTION_TEXT, &h->options.survives, NULL},
+        {"faults", OPTION_TEXT, &h->options.faults, NULL},
+        {"spare", OPTION_LIST, &h->options.spare, NULL},
+        {"accept", OPTION_LIST, &h->options.accept, NULL},
         {"out", OPTION_TEXT, &h->out, NULL},
         {"findings", OPTION_U64, &s->causes_max, NULL},
         {"budget", OPTION_U64, &h->budget, NULL},
@@ -85,6 +90,18 @@ static bool make_folder(const char *folder)
 
 /* ---- Findings -------------------------------------------------------------------------------- */
 
+/* The other findings have their own tests, so this one passes when its bug is fixed. */
+static void accept_others(const struct hunt *h, const struct hunt_cause *cause, cJSON *test)
+{
+    for (uint32_t i = 0; i < h->search.cause_count; i++) {
+        const struct outcome_failure *other = &h->search.causes[i].first.failure;
+        if (strstr(other->check.text, "tests_pass") &&
+            !strstr(cause->first.failure.detail, other->detail)) {
+            hunt_accept(&h->system, test, other->detail);
+        }
+    }
+}
+
 static bool save_test(struct hunt *h, size_t place, uint64_t budget)
 {
     const struct hunt_cause *cause = &h->search.causes[place];
@@ -97,9 +114,13 @@ static bool save_test(struct hunt *h, size_t place, uint64_t budget)
         cJSON_Delete(starts);
         return errors_no_memory();
     }
-    f->lasting = (struct lasting){
-        .origin = h->system.stated.file, .failure = &cause->first.failure, .budget = budget};
+    cJSON_Delete(f->lasting.mildest);
+    f->lasting = (struct lasting){.origin = h->system.stated.file,
+                                  .failure = &cause->first.failure,
+                                  .budget = budget,
+                                  .wishes = h->system.wishes};
     lasting_make(&f->lasting, starts);
+    accept_others(h, cause, f->lasting.test);
     const bool saved = tree_save(f->lasting.test, f->lasting.origin, f->test);
     cJSON_Delete(f->lasting.test);
     f->lasting.test = NULL;
@@ -184,13 +205,21 @@ static void describe(const struct hunt *h, size_t place, uint64_t budget)
     SIM_APPEND(f->page, "%s/%s.html", h->out, f->name);
     SIM_APPEND(events, "%" PRIu64,
                budget / (sim_plan_takes_snapshots(&h->system.stated.plan) ? 8 : 200));
-    delegate(command_shrink,
-             (const char *[]){"shrink", f->test, "--check", check, "--budget", events, "--out",
-                              f->shrunk, "--keep-settings", NULL},
-             "/dev/null", f->shrunk);
+    if (!f->lasting.mildest) {
+        delegate(command_shrink,
+                 (const char *[]){"shrink", f->test, "--check", check, "--budget", events, "--out",
+                                  f->shrunk, "--keep-settings", NULL},
+                 "/dev/null", f->shrunk);
+    } else if (!tree_save(f->lasting.mildest, f->lasting.origin, f->shrunk)) {
+        f->shrunk[0] = '\0';
+    }
     const char *small = f->shrunk[0] ? f->shrunk : f->test;
     delegate(command_explain, (const char *[]){"explain", small, "--check", check, NULL},
              f->explanation, f->explanation);
+    if (f->lasting.mildest && place >= PAGES_MAX) {
+        f->page[0] = '\0';
+        return;
+    }
     delegate(command_report, (const char *[]){"report", small, "--out", f->page, NULL}, "/dev/null",
              f->page);
 }
@@ -240,17 +269,24 @@ static int hunt(struct hunt *h)
     h->search.system = &h->system;
     h->search.found = found;
     h->search.context = h;
-    if (!hunt_system_load(&h->system, h->file, &h->sets, h->survives) ||
-        !hunt_system_works(&h->system)) {
+    if (!hunt_system_load(&h->system, h->file, &h->sets, &h->options) ||
+        !(h->system.wishes ? traffic_learn(&h->system) : hunt_system_works(&h->system))) {
         return EXIT_INPUT;
     }
+    if (h->system.wishes && !h->json && !interrupted()) {
+        hunt_report_traffic(&h->system);
+    }
+    char mark[PATH_MAX] =
+        ""; /* It hides the folder from the programs, whose runs it would change. */
+    SIM_APPEND(mark, "%s/.fallacy", h->out);
     const bool existed = access(h->out, F_OK) == 0;
-    if (!make_folder(h->out) || !hunt_search_run(&h->search) || !save_cut_short(h) ||
-        !work_out(h)) {
+    if (!make_folder(h->out) || (!existed && h->system.wishes && !output_write(mark, "", 0)) ||
+        !hunt_search_run(&h->search) || !save_cut_short(h) || !work_out(h)) {
         return EXIT_INPUT;
     }
-    if (!existed) {
-        (void)rmdir(h->out); /* It stays if it has files. */
+    if (!existed && h->search.cause_count == 0 && !h->cut_short[0]) {
+        (void)unlink(mark);
+        (void)rmdir(h->out);
     }
     if (h->search.tally.ended == 0 && !interrupted()) {
         const struct hunt_search *s = &h->search;
@@ -280,6 +316,11 @@ int command_hunt(int argc, char **argv)
         code = read_words(h, argc, argv) ? hunt(h) : EXIT_INPUT;
         hunt_system_release(&h->system);
         free((void *)h->sets.items);
+        free((void *)h->options.spare.items);
+        free((void *)h->options.accept.items);
+        for (uint32_t i = 0; i < h->search.cause_count; i++) {
+            cJSON_Delete(findings[i].lasting.mildest);
+        }
     }
     free(findings);
     free(h);

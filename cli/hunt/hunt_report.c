@@ -5,9 +5,11 @@
 
 #include "cli/common/shell_word.h"
 #include "cli/hunt/declaration.h"
+#include "cli/hunt/mild.h"
 #include "cli/hunt/tree.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"
+#include "reports/story/story.h"
 #include "scenarios/src/run/interrupt.h"
 #include "sim/base/text.h"
 
@@ -106,6 +108,50 @@ static void print_list(const char *heading, const cJSON *list)
     (void)printf("\n");
 }
 
+void hunt_report_traffic(const struct hunt_system *system)
+{
+    const struct traffic *t = &system->traffic;
+    const struct sim_plan_node *nodes = system->stated.plan.nodes;
+    char times[2][32];
+    scenario_print_notes(&system->stated, stdout);
+    (void)printf("Without faults, the test passes in %s, after a set-up of %s.\n",
+                 story_time(t->length_ns, times[0]), story_time(t->set_up_ns, times[1]));
+    if (traffic_deadline_ns(t) && !tree_get(system->tree, "duration")) {
+        (void)printf("Faults end after %s, so that it can check the recovery.\n",
+                     story_time(traffic_deadline_ns(t), times[0]));
+    }
+    cJSON *pairs = cJSON_CreateObject();
+    for (size_t i = 0; i < t->count; i++) {
+        char pair[2 * SIM_NAME_MAX + 8] = "";
+        SIM_APPEND(pair, "%s -> %s", nodes[t->moments[i].from].name, nodes[t->moments[i].to].name);
+        const cJSON *count = tree_get(pairs, pair);
+        if (!t->moments[i].is_reply) {
+            tree_set(pairs, pair, cJSON_CreateNumber(count ? count->valueint + 1 : 1));
+        }
+    }
+    print_list("Requests", pairs);
+    cJSON_Delete(pairs);
+}
+
+static const char *replay_line(const struct hunt_finding *f)
+{
+    return shell_line((const char *[]){"run", f->shrunk[0] ? f->shrunk : f->test, NULL}, NULL, 0);
+}
+
+static void print_mildest(const cJSON *faults)
+{
+    const cJSON *fault;
+    cJSON_ArrayForEach(fault, faults)
+    {
+        char text[SIM_DETAIL_MAX] = "";
+        mild_describe(fault, text, sizeof text);
+        (void)printf("  %-12s %s\n", fault == faults->child ? "fault" : "and", text);
+    }
+    if (cJSON_GetArraySize(faults) == 0) {
+        (void)printf("  fault        none is needed: it fails by the timing of this seed\n");
+    }
+}
+
 static void print_finding(const struct hunt_cause *cause, const struct hunt_finding *f)
 {
     const struct hunt_outcome *o = &cause->first;
@@ -114,18 +160,27 @@ static void print_finding(const struct hunt_cause *cause, const struct hunt_find
         "\n%s%s %s%s in %" PRIu64 " seed%s, first in seed %" PRIu64 " after %.2f cpu s\n  %s\n",
         COLOUR_BOLD, o->failure.check.text, sim_verdict_name(o->failure.verdict), COLOUR_OFF,
         cause->count, SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->failure.detail);
+    if (l->mildest) {
+        print_mildest(tree_get(l->mildest, "faults"));
+    }
     (void)printf("  test         %s runs %" PRIu64 " seed%s", f->test, l->seeds,
                  SIM_PLURAL(l->seeds));
     if (l->runs > 0) {
         (void)printf("; with the bug, %" PRIu64 " of %" PRIu64 " failed", l->hits, l->runs);
     }
-    (void)printf("%s\n", l->reliable ? "" : "; it may miss the bug after other changes");
+    (void)printf("%s\n",
+                 l->reliable || l->is_widened ? "" : "; it may miss the bug after other changes");
     const char *const files[][2] = {
         {"shrunk", f->shrunk}, {"explanation", f->explanation}, {"page", f->page}};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         if (files[i][1][0]) {
             (void)printf("  %-12s %s\n", files[i][0], files[i][1]);
         }
+    }
+    if (l->mildest) {
+        (void)printf("  replay       %s\n  if no bug    --accept", replay_line(f));
+        shell_put_word(o->failure.detail, stdout);
+        (void)printf("\n");
     }
 }
 
@@ -157,18 +212,21 @@ void hunt_report_text(const struct hunt *h)
         cJSON_Delete(exercised);
     }
     (void)printf("\n");
+    departures_print(&s->departures, stdout);
     print_skipped(s, HUNT_CUT_SHORT, "cut short");
     if (h->cut_short[0]) {
         (void)printf("  scenario     %s\n", h->cut_short);
     }
     print_skipped(s, HUNT_REFUSED, "skipped, because the draw contradicts the scenario");
-    (void)printf("%s%" PRIu32 " finding%s in %" PRIu64
-                 " seed%s and %.1f cpu s. Operations succeeded in %" PRIu64 " of them.\n",
+    (void)printf("%s%" PRIu32 " finding%s in %" PRIu64 " seed%s and %.1f cpu s. %s in %" PRIu64
+                 " of them.\n",
                  interrupted()                             ? "Stopped: "
                  : !s->gaps.inconclusive || s->cause_count ? ""
                                                            : "Inconclusive: ",
                  s->cause_count, SIM_PLURAL(s->cause_count), (uint64_t)s->tally.seeds,
-                 SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns), (uint64_t)s->tally.served);
+                 SIM_PLURAL(s->tally.seeds), seconds(s->tally.cpu_ns),
+                 h->system.wishes ? "The test passed despite faults" : "Operations succeeded",
+                 (uint64_t)(h->system.wishes ? s->tally.survived : s->tally.served));
     if (s->cause_count > 0) {
         const char *const words[] = {"test", h->out, NULL};
         (void)printf("Run the tests: %s\n", shell_line(words, NULL, 0));
@@ -192,6 +250,10 @@ static cJSON *finding_json(const struct hunt_cause *cause, const struct hunt_fin
     result_json_text(row, "shrunk", f->shrunk);
     result_json_text(row, "explanation", f->explanation);
     result_json_text(row, "page", f->page);
+    if (f->lasting.mildest) {
+        tree_set(row, "faults", cJSON_Duplicate(tree_array(f->lasting.mildest, "faults"), true));
+        result_json_text(row, "replay", replay_line(f));
+    }
     return row;
 }
 
@@ -216,6 +278,12 @@ bool hunt_report_json(const struct hunt *h)
     result_json_u64(object, "seeds_answered", s->tally.served);
     (void)cJSON_AddNumberToObject(object, "cpu_s", seconds(s->tally.cpu_ns));
     (void)cJSON_AddBoolToObject(object, "stopped", interrupted());
+    if (h->system.wishes) {
+        result_json_u64(object, "seeds_survived", s->tally.survived);
+        result_json_u64(object, "seeds_accepted", s->tally.accepted);
+    }
+    result_json_warnings(object, &h->system.stated);
+    departures_json(&s->departures, object);
     gaps_json(&s->gaps, object);
     cJSON *findings = tree_array(object, "findings");
     for (uint32_t i = 0; i < s->cause_count; i++) {

@@ -20,7 +20,7 @@ struct hunt_finding {
 struct hunt {
     const char *file;
     const char *out;
-    const char *survives;
+    struct hunt_options options;
     struct option_list sets;
     uint64_t budget;
     bool json;
@@ -30,6 +30,7 @@ struct hunt {
     char cut_short[PATH_MAX];      /* The scenario of the first such seed, or "". */
 };
 
+void hunt_report_traffic(const struct hunt_system *system);
 void hunt_report_text(const struct hunt *hunt);
 SIM_NODISCARD bool hunt_report_json(const struct hunt *hunt);
 

@@ -4,11 +4,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "cli/hunt/mild.h"
 #include "cli/hunt/tree.h"
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
 #include "sim/base/text.h"
+#include "sim/world/tests.h"
 
 #define RUN_COST 500            /* Of creating a world, in events. */
 #define PROGRAM_RUN_COST 500000 /* Of a run with real programs. */
@@ -142,8 +144,7 @@ static bool try_tree(struct climb *c, cJSON *tree, bool smaller, uint64_t cost_m
 
 /* ---- Changes --------------------------------------------------------------------------------- */
 
-/* These faults undo others or change settings, so the system may rely on them. */
-static bool is_relied_on(const cJSON *fault)
+bool lasting_needs(const cJSON *fault)
 {
     return tree_get(fault, "heal") || tree_get(fault, "restart") || tree_get(fault, "join") ||
            (tree_get(fault, "admin") && !tree_get(fault, "for"));
@@ -259,7 +260,7 @@ static bool change(struct climb *c, cJSON *tree)
 {
     cJSON *fault = tree_pick(&c->rng, tree_get(tree, "faults"));
     const bool must_end = ends_in_time(tree, fault);
-    return change_one(c, tree, is_relied_on(fault) ? NULL : fault) &&
+    return change_one(c, tree, lasting_needs(fault) ? NULL : fault) &&
            (!must_end || ends_in_time(tree, fault));
 }
 
@@ -270,7 +271,7 @@ static void thin_out(struct climb *c, const char *key, uint64_t until, uint64_t 
     const int kept = strcmp(key, "clients") == 0;
     for (int i = cJSON_IsArray(list) ? cJSON_GetArraySize(list) : 0;
          i-- > kept && c->spent < until;) {
-        if (!is_relied_on(cJSON_GetArrayItem(tree_get(c->best, key), i))) {
+        if (!lasting_needs(cJSON_GetArrayItem(tree_get(c->best, key), i))) {
             cJSON *tree = cJSON_Duplicate(c->best, true);
             cJSON_DeleteItemFromArray(tree_get(tree, key), i);
             (void)try_tree(c, tree, true, cost_max);
@@ -474,6 +475,30 @@ static void demand_service(struct climb *c)
     }
 }
 
+static void make_for_tests(struct lasting *l, const cJSON *starts)
+{
+    char title[sizeof l->failure->check.text + 32] = "";
+    mild_make(l, starts);
+    SIM_APPEND(title, "Regression test of %s", l->failure->check.text);
+    cJSON *const both[] = {l->test, l->mildest};
+    for (size_t i = 0; i < 2; i++) {
+        tree_set(both[i], "title",
+                 cJSON_CreateString(i ? "The mildest faults of a finding" : title));
+        tree_set(both[i], "why", cJSON_CreateString(l->failure->detail));
+        cJSON_DeleteItemFromObjectCaseSensitive(both[i], "expect_over_seeds");
+    }
+    cJSON *expect = tree_get(l->test, "expect");
+    const char *verdict = sim_verdict_name(l->failure->verdict);
+    const char *expected = tree_text(expect, l->failure->check.text);
+    if (!expected || sim_name_index((const char *const[]){verdict, "holds", "sometimes", NULL},
+                                    expected) >= 0) { /* A limit stays. */
+        cJSON_DeleteItemFromObjectCaseSensitive(expect, l->failure->check.text);
+        tree_set(tree_object(l->mildest, "expect"), l->failure->check.text,
+                 cJSON_CreateString(verdict));
+    }
+    tree_set(l->test, "seeds", cJSON_CreateNumber((double)l->seeds));
+}
+
 void lasting_make(struct lasting *lasting, const cJSON *starts)
 {
     struct climb c = {
@@ -482,6 +507,12 @@ void lasting_make(struct lasting *lasting, const cJSON *starts)
     struct scenario scenario;
     const uint64_t budget = lasting->budget;
     const bool loads = tree_load(&scenario, c.best, lasting->origin);
+    if (loads && sim_plan_test(&scenario.plan)) {
+        scenario_release(&scenario);
+        cJSON_Delete(c.best);
+        make_for_tests(lasting, starts);
+        return;
+    }
     const bool slow = loads && !sim_plan_takes_snapshots(&scenario.plan);
     if (loads && budget > 0 && runner_init(&c.runner, &scenario.plan)) {
         c.runner.hunted = lasting->failure->check.text;

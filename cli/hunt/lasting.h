@@ -22,10 +22,21 @@ struct lasting {
     uint64_t hits; /* and how many of them failed. */
     uint64_t seeds;
     bool reliable; /* `seeds` miss the bug with a probability below 1 in 1,000. */
+
+    /* For a scenario with a test, which gets the mildest faults instead of a measured share. */
+    const cJSON *wishes; /* Of the hunt; NULL: any fault may replace a harsher one. */
+    bool only_mildest;   /* No run is spent on `test`. */
+    cJSON *mildest;      /* For cJSON_Delete(). */
+    bool is_widened;     /* The test's seeds move the faults. */
+    uint64_t tries;
+    uint64_t kept;
 };
 
 /* `starts` is an array of scenarios, each of which fails with its own seed. With a budget of 0, and
  * after Ctrl-C, the test has only the failing seed of the first. */
 void lasting_make(struct lasting *lasting, const cJSON *starts);
+
+/* These faults undo others or change settings, so the system may rely on them. */
+bool lasting_needs(const cJSON *fault);
 
 #endif

@@ -16,6 +16,7 @@
 #include "scenarios/src/run/interrupt.h"
 #include "scenarios/src/run/progress.h"
 #include "scenarios/src/run/runner.h"
+#include "sim/base/gist.h"
 #include "sim/base/text.h"
 
 #define JOBS_MAX 256
@@ -28,7 +29,8 @@ struct board {
     atomic_uint_least64_t at[JOBS_MAX];       /* The seed of each worker, */
     atomic_uint_least64_t since_ns[JOBS_MAX]; /* and when it began. */
     atomic_bool busy[JOBS_MAX];               /* It is within that seed. */
-    uint64_t judged[JOBS_MAX];                /* Its runs that have verdicts, */
+    struct departures departures[JOBS_MAX];
+    uint64_t judged[JOBS_MAX]; /* Its runs that have verdicts, */
     struct hunt_tally tally;
     uint8_t evidence[]; /* and their evidence: that of its last run, then that of all. */
 };
@@ -91,9 +93,35 @@ static void judge(const struct sim_world *world, struct hunt_outcome *o)
     }
 }
 
+/* A test applies "accept" itself, so that its later cases count. Other failures are found here. */
+static void apply_wishes(const cJSON *wishes, const struct sim_world *world,
+                         struct hunt_tally *tally, struct hunt_outcome *o)
+{
+    bool accepted = strstr(sim_world_notes(world), "An accepted failure: ");
+    bool struck = sim_world_swarm_struck(world);
+    const cJSON *text;
+    cJSON_ArrayForEach(text, tree_get(wishes, "accept"))
+    {
+        char wanted[SIM_DETAIL_MAX] = "";
+        SIM_APPEND(wanted, "%s", text->valuestring);
+        if (o->end == HUNT_FOUND &&
+            (strstr(o->failure.detail, wanted) || sim_same_gist(o->failure.detail, wanted))) {
+            o->end = HUNT_PASSED;
+            accepted = true;
+        }
+    }
+    for (uint32_t i = 0; i < sim_world_plan(world)->fault_count; i++) {
+        struck |= sim_world_fault_miss(world, i) == SIM_STRUCK;
+    }
+    tally->accepted += accepted;
+    tally->struck += struck;
+    tally->survived += struck && !accepted && o->end == HUNT_PASSED;
+}
+
 /* Without `evidence` to fill in, the run has no faults. */
 static struct hunt_outcome run_seed(const struct hunt_system *system, struct runner *runner,
-                                    struct hunt_tally *tally, uint64_t seed, uint8_t *evidence)
+                                    struct hunt_tally *tally, uint64_t seed, uint8_t *evidence,
+                                    struct departures *departures)
 {
     const bool calm = !evidence;
     struct hunt_outcome o = {.seed = seed};
@@ -116,7 +144,11 @@ static struct hunt_outcome run_seed(const struct hunt_system *system, struct run
         count_run(world, tally, &o);
         judge(world, &o);
         o.hung = runner->hung;
+        if (system->wishes) {
+            apply_wishes(system->wishes, world, tally, &o);
+        }
         if (evidence) {
+            departures_add_run(departures, world);
             evidence_of_run(&system->stated.plan, world, evidence);
         }
     }
@@ -139,7 +171,7 @@ bool hunt_system_works(const struct hunt_system *system)
     const bool slow = !sim_plan_takes_snapshots(&system->stated.plan);
     bool works = false;
     for (uint64_t seed = 1; seed <= (slow ? 1 : CALM_RUNS) && !works; seed++) {
-        o = run_seed(system, &runner, &unused, seed, NULL);
+        o = run_seed(system, &runner, &unused, seed, NULL, NULL);
         works = interrupt_signal ||
                 (o.end == HUNT_FOUND && !o.failure.quotes && o.failure.verdict != SIM_STUCK) ||
                 ((o.served || !o.asked) && o.end != HUNT_CUT_SHORT);
@@ -188,8 +220,8 @@ static _Noreturn void work(const struct hunt_search *s, struct board *board, uin
         board->at[job] = s->first_seed + i;
         board->since_ns[job] = runner_wall_ns();
         board->busy[job] = true;
-        struct hunt_outcome o =
-            run_seed(s->system, &runner, &board->tally, s->first_seed + i, evidence);
+        struct hunt_outcome o = run_seed(s->system, &runner, &board->tally, s->first_seed + i,
+                                         evidence, &board->departures[job]);
         board->busy[job] = false;
         if (o.end == HUNT_PASSED) {
             evidence_add(plan, evidence + evidence_bytes(plan), board->judged[job], evidence);
@@ -329,12 +361,32 @@ static bool supervise(struct hunt_search *s, struct board *board, const int ends
     return good && receive(s, ends[0], 0);
 }
 
+static void find_gaps_of_tests(struct hunt_search *s)
+{
+    const uint64_t accepted = s->tally.accepted;
+    if (s->tally.struck == 0) {
+        gaps_add(&s->gaps, GAP_NO_EFFECT, "no fault struck in any run");
+    } else if (s->tally.survived == 0) {
+        gaps_add(&s->gaps, GAP_NOTHING_TESTED, "the test passed in no run with a fault%s",
+                 accepted ? "; its failures were accepted" : "");
+    } else if (accepted > 0) {
+        gaps_note(&s->gaps, true, GAP_NOTHING_TESTED,
+                  "what follows an accepted failure, in %" PRIu64 " seed%s", accepted,
+                  SIM_PLURAL(accepted));
+    }
+    if (s->system->traffic.last_ns == 0 && s->system->stated.plan.group_count > 1) {
+        gaps_note(&s->gaps, s->system->traffic.count > 0, GAP_NOTHING_TESTED,
+                  "the test exchanged no data with any service");
+    }
+}
+
 /* A finding ends its run, and so leaves much untested for a reason that is no gap. */
 static void find_gaps(struct hunt_search *s, struct board *board)
 {
     const struct sim_plan *plan = &s->system->stated.plan;
     uint64_t runs = 0;
     for (uint32_t job = 0; job < s->jobs; job++) {
+        departures_add(&s->departures, &board->departures[job]);
         if (board->judged[job] > 0) {
             evidence_add(plan, board->evidence, runs,
                          evidence_of(s, board, job) + evidence_bytes(plan));
@@ -343,6 +395,9 @@ static void find_gaps(struct hunt_search *s, struct board *board)
     }
     if (runs > 0 && s->cause_count == 0) {
         evidence_gaps(&s->system->stated, board->evidence, true, &s->gaps);
+        if (s->system->wishes) {
+            find_gaps_of_tests(s);
+        }
     }
 }
 
@@ -356,6 +411,7 @@ bool hunt_search_run(struct hunt_search *s)
     if (board == MAP_FAILED) {
         return errors_no_memory();
     }
+    board->tally.cpu_ns = s->system->wishes ? cpu_ns() : 0; /* Of the run without faults. */
     bool good = false;
     if (pipe(ends) == 0) {
         good = supervise(s, board, ends);

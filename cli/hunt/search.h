@@ -5,6 +5,7 @@
 
 #include <stdatomic.h>
 
+#include "cli/account/departures.h"
 #include "cli/hunt/draw.h"
 #include "scenarios/src/run/evidence.h"
 #include "scenarios/src/run/outcome.h"
@@ -42,6 +43,9 @@ struct hunt_tally {
     atomic_uint_least64_t seeds;
     atomic_uint_least64_t ended; /* They were not cut short. */
     atomic_uint_least64_t served;
+    atomic_uint_least64_t struck;   /* A fault took effect, */
+    atomic_uint_least64_t survived; /* and nothing failed. */
+    atomic_uint_least64_t accepted;
     atomic_uint_least64_t cpu_ns;
     atomic_uint_least64_t faults[SIM_FAULT_KIND_COUNT];
     atomic_uint_least64_t checks_on[HUNT_GROUPS_MAX][HUNT_CHECKS_MAX];
@@ -61,6 +65,7 @@ struct hunt_search {
     void *context;
 
     struct gaps gaps;
+    struct departures departures;
     struct hunt_tally tally;
     struct hunt_cause causes[HUNT_CAUSES_MAX];
     uint32_t cause_count;

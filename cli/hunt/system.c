@@ -32,12 +32,23 @@ static char *next_text(struct completion *c)
     return c->texts[c->count++];
 }
 
+static bool has_test(const cJSON *nodes)
+{
+    const cJSON *group;
+    bool found = false;
+    cJSON_ArrayForEach(group, nodes)
+    {
+        found |= tree_text(group, "kind") && strcmp(tree_text(group, "kind"), "test") == 0;
+    }
+    return found;
+}
+
 static void complete(cJSON *tree, struct completion *c)
 {
     static const char *const required[][2] = {
         {"title", "Hunt"}, {"why", "Hunt"}, {"duration", "1h"}};
     const cJSON *nodes = tree_get(tree, "nodes");
-    for (size_t i = 0; i < sizeof required / sizeof *required; i++) {
+    for (size_t i = 0; i < sizeof required / sizeof *required - has_test(nodes); i++) {
         if (!tree_get(tree, required[i][0])) {
             sim_append(next_text(c), sizeof *c->texts, "%s=%s", required[i][0], required[i][1]);
         }
@@ -46,7 +57,7 @@ static void complete(cJSON *tree, struct completion *c)
         cJSON *group = cJSON_GetArrayItem(nodes, i);
         const char *kind = tree_text(group, "kind");
         if (kind && !tree_get(group, "name")) {
-            const char *name = cJSON_GetArraySize(nodes) == 1 ? "n" : kind;
+            const char *name = cJSON_GetArraySize(nodes) == 1 && !has_test(nodes) ? "n" : kind;
             tree_set(group, "name", cJSON_CreateString(name));
             sim_append(next_text(c), sizeof *c->texts, "nodes[%d].name=%s", i, name);
         }
@@ -113,7 +124,7 @@ static bool load_stated(struct hunt_system *system, const char *file,
     if (cJSON_IsObject(system->tree)) {
         cJSON *nodes = tree_get(system->tree, "nodes");
         complete(system->tree, &c);
-        if (cJSON_GetArraySize(nodes) == 1 || !loads_with(file, &c)) {
+        if (!has_test(nodes) && (cJSON_GetArraySize(nodes) == 1 || !loads_with(file, &c))) {
             find_counts(nodes, file, &c);
         }
     }
@@ -321,7 +332,7 @@ static bool list_all_checks(struct hunt_system *system)
 }
 
 bool hunt_system_load(struct hunt_system *system, const char *file, const struct option_list *sets,
-                      const char *survives)
+                      const struct hunt_options *options)
 {
     *system = (struct hunt_system){.families = cJSON_Parse(families)};
     if (!load_stated(system, file, sets)) {
@@ -334,13 +345,21 @@ bool hunt_system_load(struct hunt_system *system, const char *file, const struct
     if (tree_get(system->tree, "systems")) {
         return errors_add("%s: a hunt takes one system; remove \"systems\"", file);
     }
+    if (has_test(tree_get(system->tree, "nodes"))) {
+        return hunt_wishes_load(system, options);
+    }
+    if (options->faults || options->spare.count || options->accept.count ||
+        tree_get(system->tree, "hunt")) {
+        return errors_add("%s has no test, which --faults, --spare, --accept and \"hunt\" need",
+                          file);
+    }
     if (tree_get(system->tree, "duration") && tree_get(system->tree, "title")) {
         adapt_whole_scenario(system);
     }
     system->round_trip_ns = round_trip(plan);
     for (uint32_t g = 0; g < plan->group_count; g++) {
         system->declared[g] = declaration_load(sim_plan_group_kind(plan, g), system->families);
-        if (!system->declared[g] || !add_families(system, g, survives)) {
+        if (!system->declared[g] || !add_families(system, g, options->survives)) {
             return false;
         }
         system->fixed[g] = fixed_settings(system, g);
@@ -358,6 +377,8 @@ void hunt_system_release(struct hunt_system *system)
     scenario_release(&system->stated);
     cJSON_Delete(system->tree);
     cJSON_Delete(system->families);
+    cJSON_Delete(system->wishes);
+    free(system->traffic.moments);
     for (uint32_t g = 0; g < HUNT_GROUPS_MAX; g++) {
         cJSON_Delete(system->declared[g]);
         cJSON_Delete(system->fixed[g]);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "cli/account/account.h"
 #include "cli/common/catalogue.h"
 #include "cli/common/options.h"
 #include "cli/common/recorded.h"
@@ -20,6 +21,7 @@ struct report {
     bool seed_given;
     struct option_list sets;
     bool inevitable;
+    struct account *account; /* Of the judged run, if it has a test. */
 };
 
 static cJSON *add_entry(struct report *report, const struct recording_run *run, uint64_t seed)
@@ -34,8 +36,11 @@ static cJSON *add_entry(struct report *report, const struct recording_run *run, 
 
 static bool judge(struct report *report, struct scenario *scenario, uint64_t seed)
 {
-    const bool done =
-        page_session_open(&report->session, scenario, seed) && page_session_judge(&report->session);
+    struct page_session *s = &report->session;
+    account_free(report->account);
+    report->account = account_new(&scenario->plan, &s->world, NULL);
+    const bool done = page_session_open(s, scenario, seed) &&
+                      page_session_watch(s, report->account ? account_sink(report->account) : NULL);
     return done || errors_in(scenario->file, 0, "%s", report->session.runner.problem);
 }
 
@@ -44,6 +49,9 @@ static bool add_judged_run(struct report *report, cJSON *entry)
 {
     struct page_session *s = &report->session;
     result_json_hash(entry, "hash", sim_world_hash(s->world));
+    if (report->account) {
+        cJSON_AddItemToObject(entry, "account", account_json(report->account, ACCOUNT_LINES_FULL));
+    }
     return page_embed_live(&report->html, entry, s->scenario) ||
            page_embed_trace(&report->html, entry, s, UINT64_MAX, report->inevitable);
 }
@@ -222,6 +230,7 @@ int command_report(int argc, char **argv)
                               (!other || add_file(&report, other));
         code = page_embed_finish(&report.html, out, complete) ? EXIT_MET : EXIT_INPUT;
     }
+    account_free(report.account);
     free(report.sets.items);
     return code;
 }

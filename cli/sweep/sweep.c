@@ -27,6 +27,7 @@ struct board {
     atomic_uint_least64_t next; /* Seeds taken so far. */
     atomic_bool stop;
     atomic_uint_least64_t at[JOBS_MAX]; /* Worker's seed, counted from the first; NO_SEED: none. */
+    struct departures departures[JOBS_MAX];
 };
 
 struct worker {
@@ -132,6 +133,9 @@ static void work(const struct sweep_request *request, struct board *board, uint3
             _exit(3);
         }
         run_seed(request->scenario, &runner, request->first_seed + i, outcome);
+        if (runner.world) {
+            departures_add_run(&board->departures[job], runner.world);
+        }
         if (!printer_write(out, outcome, sweep_outcome_bytes(&request->scenario->plan))) {
             _exit(3); /* The parent is gone. */
         }
@@ -368,6 +372,9 @@ static void conclude(struct sweep *sweep)
     result->interrupted = interrupted() || (result->gave_up && result->seeds_done < count);
     for (uint32_t i = 0; i < sweep->request->scenario->over_seeds_count; i++) {
         result->verdicts_met &= tally_judge(result->over_seeds, i).met;
+    }
+    for (uint32_t j = 0; j < sweep->request->jobs; j++) {
+        departures_add(&result->departures, &sweep->board->departures[j]);
     }
     find_gaps(sweep, count);
     result->met = result->verdicts_met && !result->gaps.inconclusive;

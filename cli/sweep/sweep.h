@@ -7,6 +7,7 @@
 #ifndef SCENARIOS_SWEEP_H
 #define SCENARIOS_SWEEP_H
 
+#include "cli/account/departures.h"
 #include "scenarios/src/run/evidence.h"
 #include "scenarios/src/run/outcome.h"
 
@@ -91,6 +92,7 @@ struct sweep_result {
     bool verdicts_met; /* Every seed met what is expected, and `sometimes` happened. */
     bool met;          /* Both. */
     struct gaps gaps;
+    struct departures departures;
     bool failed;                     /* No worker could be started. */
     struct sweep_tally *checks;      /* Of the plan's checks, in their order. */
     struct tally *over_seeds;        /* For tally_judge(). */

@@ -228,6 +228,7 @@ void sweep_report_text(const struct sweep_report *report, void *stream)
     print_causes(report, stream);
     print_over_seeds(report, stream);
     print_tested(report, stream);
+    departures_print(&result->departures, stream);
     fprintf(stream,
             "\n%s%" PRIu64 " seeds in %.2f s (%.0f seeds/s, %.2f million events/s), %zu with "
             "violations%s, hash %016" PRIx64 "\n",
@@ -348,6 +349,7 @@ cJSON *sweep_report_object(const struct sweep_report *report)
     (void)cJSON_AddBoolToObject(object, "met", result->met);
     (void)cJSON_AddBoolToObject(object, "stopped", result->interrupted);
     (void)cJSON_AddBoolToObject(object, "interrupted", result->interrupted); /* Its first name. */
+    departures_json(&result->departures, object);
     gaps_json(&result->gaps, object);
     cJSON *failures = findings_json(report, false);
     add_over_seeds(object, report, failures);

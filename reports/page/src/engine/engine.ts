@@ -80,6 +80,7 @@ class PageEngine implements Engine {
         ? await remote.call('run', job, options)
         : await remote.call('read', this.host.block(own?.trace ?? ''), options);
       if (own) data.notices.push(...noticesOf(own, raw));
+      data.account = own?.account;
       if (!entry) data.notices.push(FOREIGN_NOTICE);
       return this.toRun(spec, unpackRun(data), raw, remote, job);
     } catch (error) {

@@ -4,7 +4,7 @@ import type { RecordingSchema } from './recording';
 import type { Scenario } from './scenario';
 import { type RawStudy, toCells } from './study';
 import { parseCleaned } from './trace';
-import type { CatalogueEntry, RunSpec, Study } from './types';
+import type { CatalogueEntry, Run, RunSpec, Study } from './types';
 import { clean } from './words';
 
 export interface Manifest {
@@ -29,6 +29,7 @@ interface RawEntry {
   appliedSets?: string[];
   seed?: string;
   hash?: string;
+  account?: Run['account'];
   study?: RawStudy;
 }
 

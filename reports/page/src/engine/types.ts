@@ -108,6 +108,8 @@ export interface RunData {
   excerpt?: Span;
   /** What the reader must know: the run was cut short, the recording is unfinished, ... */
   notices: string[];
+  /** Of a run with a test: its faults, its output and all logs. */
+  account?: { title: string; text: string }[];
   nodes: NodeInfo[];
   groups: Group[];
   result: Result;

@@ -188,6 +188,12 @@ export function RunPage({ first }: { first: Run }) {
           />
         )}
         <Notices first={first} />
+        {run.account?.map(({ title, text }) => (
+          <section key={title} class="account">
+            <h3>{title}</h3>
+            <pre>{text}</pre>
+          </section>
+        ))}
         <Diagram />
         <Dock run={run} />
       </div>
