@@ -133,6 +133,7 @@ struct machine {
         uint64_t now_ns;    /* Virtual. */
         uint64_t excess_ns; /* Cpu time that no progress of virtual time has made up for. */
         uint32_t numbers;
+        bool transfers; /* A program has read or written since the last look. */
     } pace;
     struct {
         uint64_t since_ns;

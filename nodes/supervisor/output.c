@@ -96,6 +96,9 @@ static void end_line(struct machine *m, uint32_t program, uint32_t stream)
 {
     struct program *p = &m->programs[program];
     const char *line = (const char *)p->lines[stream].data;
+    if (p->lines[stream].end > 0 && line[p->lines[stream].end - 1] == '\r') {
+        p->lines[stream].data[p->lines[stream].end - 1] = '\0';
+    }
     notice_add(m, stream ? MACHINE_LOG : MACHINE_OUTPUT, program, 0, line);
     char masked[LOG_LINE_BYTES];
     line = m->is_unattended ? secrets_mask_into(masked, sizeof masked, line) : line;

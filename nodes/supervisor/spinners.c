@@ -124,6 +124,7 @@ static bool transfers(long call)
 
 void spinner_called(struct thread *t)
 {
+    t->machine->pace.transfers |= transfers(t->call);
     if (t->has_spun && transfers(t->call)) {
         t->machine->spinning.preempts = false;
         t->machine->spinning.since_ns = now_ns(t->machine);

@@ -218,7 +218,8 @@ static bool print_late_start(const struct sim_world *world, const struct sim_met
         start_ns = own_ns > start_ns ? own_ns : start_ns;
     }
     const uint64_t long_ns = plan->duration_ns / 4 > SIM_S ? plan->duration_ns / 4 : SIM_S;
-    if (m->first_leader_ns < plan->duration_ns && m->first_leader_ns >= SIM_S &&
+    if (m->first_leader_ns < plan->duration_ns && m->first_leader_ns < sim_world_now_ns(world) &&
+        m->first_leader_ns >= SIM_S &&
         (m->first_fault_ns < m->first_leader_ns || m->first_leader_ns > long_ns)) {
         fprintf(stream, "The first leader was elected only after " BOLD("%s") ".\n",
                 story_time(m->first_leader_ns, text));
