@@ -3,6 +3,7 @@
 
 #include <limits.h>
 #include <stdarg.h>
+#include <sys/stat.h>
 
 #include "sim/base/heap.h"
 
@@ -83,6 +84,34 @@ static void mount_project(const struct container *c)
     machine_mount_project(c->machine, SERVICE_PROJECT_PATH, c->service->checkout);
 }
 
+static const char *variable_of(const struct service *service, const char *prefix)
+{
+    for (const cJSON *each = service->versions[0].environment->child; each; each = each->next) {
+        if (strncmp(each->valuestring, prefix, strlen(prefix)) == 0) {
+            return each->valuestring + strlen(prefix);
+        }
+    }
+    return NULL;
+}
+
+/* Unless its cache was trimmed within a day, `go` lists all of it and removes what looks old. The
+ * run would then depend on every other build on this computer. */
+static void date_go_cache(const struct container *c)
+{
+    static const char *const places[][2] = {
+        {"GOCACHE=", ""}, {"XDG_CACHE_HOME=", "/go-build"}, {"HOME=", "/.cache/go-build"}};
+    for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
+        const char *folder = variable_of(c->service, places[i][0]);
+        char path[PATH_MAX] = "";
+        char date[24] = "";
+        SIM_APPEND(path, "%s%s/trim.txt", folder ? folder : "", places[i][1]);
+        SIM_APPEND(date, "%d", MACHINE_BEGIN_S);
+        if (folder && stat(path, &(struct stat){0}) == 0) {
+            machine_install(c->machine, path, date);
+        }
+    }
+}
+
 bool container_boot(struct container *c, struct sim_env *env)
 {
     const struct service *service = service_of(sim_own_kind(env));
@@ -102,6 +131,7 @@ bool container_boot(struct container *c, struct sim_env *env)
     c->machine = machine_boot(env, &options);
     free(hosts);
     mount_project(c);
+    date_go_cache(c);
     for (uint32_t node = 0; node < sim_server_count(env); node++) {
         connect_to(c, node);
     }

@@ -21,7 +21,7 @@
 
 /* The clocks when the world begins: not 0, which programs take for "no time". */
 #define MONOTONIC_BEGIN_NS (1000 * SIM_S)
-#define WALL_BEGIN_NS (UINT64_C(1767225600) * SIM_S) /* 2026-01-01 */
+#define WALL_BEGIN_NS (MACHINE_BEGIN_S * SIM_S)
 
 #define DESCRIPTORS_MAX 16384
 #define TRANSFER_BYTES (1 << 20) /* Moved at once between a guest and the supervisor. */

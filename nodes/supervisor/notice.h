@@ -4,6 +4,8 @@
 
 #include "sim/node.h"
 
+#define MACHINE_BEGIN_S 1767225600 /* The wall clock when a run begins: 2026-01-01. */
+
 /* TCP and UDP between machines. */
 extern const struct sim_protocol machine_protocol;
 

@@ -69,7 +69,7 @@ JAVA = """import org.junit.*;
 @FixMethodOrder(org.junit.runners.MethodSorters.NAME_ASCENDING)
 public class WebTest {
     String ask() throws Exception {
-        return new String(java.net.URI.create("http://localhost:8080/answer").toURL().openStream().readAllBytes());
+        return new String(new java.net.URL("http://localhost:8080/answer").openStream().readAllBytes());
     }
     @Test public void first() throws Exception { Assert.assertEquals(System.getenv("WANT"), ask()); }
     @Test public void second() throws Exception { Assert.assertTrue(ask().equals(System.getenv("WANT"))); }
@@ -77,11 +77,11 @@ public class WebTest {
 }
 """
 NODE = """const { test } = require("node:test"), assert = require("node:assert"), http = require("node:http");
-const ask = () => new Promise((done) => http.get("http://localhost:8080/answer", (r) => r.on("data", done)));
+const ask = () => new Promise((f) => http.get("http://localhost:8080/answer", (r) => r.on("data", f)));
 test("first", async () => {
   assert.strictEqual(`${await ask()}`, process.env.WANT);
 });
-test("more", async (t) => { await t.test("second", async () => assert.ok(await ask() == process.env.WANT)); });
+test("more", async (t) => { await t.test("second", async () => assert(await ask() == process.env.WANT)); });
 test("third", async () => { await ask(); });
 """
 JARS = "/usr/share/java/junit4.jar:."
@@ -150,7 +150,11 @@ def run(program, command, want, seed=1, accept=()):
     nodes = [{"kind": "service", "name": "web", "config": web}, {"kind": "test", "config": test}]
     Path("s.json").write_text(json.dumps({"title": "t", "why": "w", "seed": seed, "nodes": nodes}))
     done = subprocess.run(
-        [program, "run", "s.json", "--trust", "--json"], capture_output=True, text=True, timeout=300, check=False
+        [program, "run", "s.json", "--trust", "--json"],
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
     )
     assert done.returncode in (0, 1), done.stdout[:3000] + done.stderr
     result = json.loads(done.stdout)
