@@ -44,7 +44,7 @@ Test(compose, reads_the_forms_of_the_specification)
 
 Test(compose, imports_images_but_does_not_run_them)
 {
-    EXPECT_EXIT(0, "import " PROJECT "compose.yaml", "compose.override.yaml",
+    EXPECT_EXIT(0, ("import " PROJECT "compose.yaml"), "compose.override.yaml",
                 "\"spare\": [\"web\"]",
                 "no effect: db.labels, web.deploy.restart_policy.delay, networks.back.driver");
     EXPECT_EXIT(2, "run " PROJECT "compose.yaml -- true", "not supported yet (db, web, test)",
