@@ -13,7 +13,7 @@
 #include "cli/common/shell_word.h"
 #include "nodes/registry.h"
 #include "nodes/server/extension.h"
-#include "nodes/supervisor/support.h"
+#include "nodes/supervisor/support/support.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
 #include "reports/story/result_json.h"

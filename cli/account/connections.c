@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "nodes/supervisor/notice.h"
+#include "nodes/supervisor/kernel/notice.h"
 #include "nodes/supervisor/packets.h"
 #include "nodes/supervisor/secrets.h"
 #include "sim/base/sort.h"

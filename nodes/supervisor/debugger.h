@@ -4,7 +4,7 @@
 #ifndef NODES_SUPERVISOR_DEBUGGER_H
 #define NODES_SUPERVISOR_DEBUGGER_H
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 /* Print the command that attaches gdb, and serve gdb until it continues. False: no terminal. */
 bool debugger_attach(struct machine *m, struct process *process);

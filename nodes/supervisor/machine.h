@@ -15,7 +15,7 @@
 #ifndef NODES_SUPERVISOR_MACHINE_H
 #define NODES_SUPERVISOR_MACHINE_H
 
-#include "nodes/supervisor/notice.h"
+#include "nodes/supervisor/kernel/notice.h"
 
 struct machine; /* On the heap, since no snapshot can hold a process. */
 

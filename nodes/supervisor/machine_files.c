@@ -1,7 +1,7 @@
 /* The files that a node puts on its machine, and reads from it. */
 #include <fnmatch.h>
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 #include "nodes/supervisor/machine.h"
 
 #define VISITED_BYTES_MAX (64 << 20)

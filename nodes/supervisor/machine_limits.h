@@ -2,7 +2,7 @@
 #ifndef NODES_SUPERVISOR_MACHINE_LIMITS_H
 #define NODES_SUPERVISOR_MACHINE_LIMITS_H
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 /* Fails the machine if it exceeds a limit, and blames `t`, which runs or has just run. */
 void limits_check(const struct thread *t);

@@ -24,20 +24,20 @@ if supervises
     'machine_files.c',
     'machine_limits.c',
     'output.c',
-    'reports.c',
+    'kernel/reports.c',
     'scheduler.c',
     'spinners.c',
     'table.c',
   ) + [custom_target('guest_tables', input: vdso, output: 'guest_tables.c',
     command: [find_program('generate.py'), '@OUTPUT@', '@INPUT@', compiler])]
-  foreach part : ['disk', 'files', 'io', 'net', 'tasks']
+  foreach part : ['disk', 'files', 'io', 'net', 'proc', 'tasks']
     subdir(part)
   endforeach
 else
   supervisor_sources = files('unavailable.c')
 endif
 if not get_option('core_only')
-  supervisor_lib = static_library('supervisor', supervisor_sources, 'secrets.c', 'support.c',
+  supervisor_lib = static_library('supervisor', supervisor_sources, 'secrets.c', 'support/support.c',
     dependencies: sim_dep, gnu_symbol_visibility: 'hidden', include_directories: root_inc)
   nodes_libraries += [declare_dependency(link_with: supervisor_lib)]
 endif

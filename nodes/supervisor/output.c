@@ -1,5 +1,5 @@
 /* Standard output and standard error, and the queue of notices that they feed. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <stdarg.h>
 

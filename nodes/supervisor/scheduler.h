@@ -2,7 +2,7 @@
 #ifndef NODES_SUPERVISOR_SCHEDULER_H
 #define NODES_SUPERVISOR_SCHEDULER_H
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 /* Bring the machine's clocks up to the node's. */
 void scheduler_set_clocks(struct machine *m);

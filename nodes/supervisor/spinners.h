@@ -3,7 +3,7 @@
 #ifndef NODES_SUPERVISOR_SPINNERS_H
 #define NODES_SUPERVISOR_SPINNERS_H
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 /* Look at an interrupted thread, for the `look`th time since its last call. True: it is parked. */
 bool spinner_park(struct thread *t, uint32_t look);

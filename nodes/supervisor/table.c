@@ -1,11 +1,11 @@
 /* Finds the handler of a call, and keeps the state of a call that waits. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <sys/socket.h>
 
-#include "nodes/supervisor/support.h"
+#include "nodes/supervisor/support/support.h"
 #include "sim/world/program.h"
 
 typedef long (*handler_fn)(struct thread *t);

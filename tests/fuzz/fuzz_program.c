@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "nodes/supervisor/guest/binary.h"
-#include "nodes/supervisor/reports.h"
+#include "nodes/supervisor/kernel/reports.h"
 #include "tests/fuzz/require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);

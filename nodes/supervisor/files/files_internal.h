@@ -2,7 +2,7 @@
 #ifndef NODES_SUPERVISOR_FILES_FILES_INTERNAL_H
 #define NODES_SUPERVISOR_FILES_FILES_INTERNAL_H
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/inotify.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
 /* Reports the calls to which a scenario can tie a fault. Only the machine's first program counts.
  */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include "sim/host/calls.h"
 

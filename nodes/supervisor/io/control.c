@@ -1,5 +1,5 @@
 /* fcntl and ioctl, as far as all types of file share them, and the signals of O_ASYNC. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/ioctl.h>
 #include <sys/socket.h>

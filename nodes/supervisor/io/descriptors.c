@@ -1,5 +1,5 @@
 /* Descriptors and open files. A guest's real descriptors are never used: all are the machine's. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/close_range.h>
 

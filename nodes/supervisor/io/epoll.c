@@ -1,5 +1,5 @@
 /* epoll. An edge-triggered interest remembers the file's counts of edges when it last reported. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/epoll.h>
 

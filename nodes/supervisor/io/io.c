@@ -1,5 +1,5 @@
 /* The many forms of read and write. Each becomes a transfer, which the file's type carries out. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/socket.h>
 

@@ -1,5 +1,5 @@
 /* Pipes and eventfd. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/eventfd.h>
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
 /* poll and select. A waiting thread keeps its list, so that looking again costs no system call. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 static const short select_events[3] = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
 

@@ -1,6 +1,6 @@
 /* The calls that move bytes from one file to another. Each peeks at the source, writes what the
  * target takes, and then removes that much from the source, so that waiting loses nothing. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/socket.h>
 

@@ -7,7 +7,7 @@
 #include <net/if.h>
 #include <netinet/in.h>
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #define ADDRESS_NETWORK UINT32_C(0x0a000000)
 #define ADDRESS_MASK UINT32_C(0xff000000)

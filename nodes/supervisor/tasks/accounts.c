@@ -1,5 +1,5 @@
 /* The users and groups that a machine knows by name. They do not depend on the host's. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <ctype.h>
 

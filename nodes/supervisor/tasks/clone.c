@@ -1,5 +1,5 @@
 /* What a new thread, process or program inherits. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sched.h>
 

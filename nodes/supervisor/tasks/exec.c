@@ -1,5 +1,5 @@
 /* execve: finds the program and its loader in the machine's file system, and reads "#!" lines. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <unistd.h>
 

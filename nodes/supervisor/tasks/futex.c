@@ -1,5 +1,5 @@
 /* Futexes. Waiters wake in the order of their arrival. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/futex.h>
 

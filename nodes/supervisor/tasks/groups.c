@@ -1,5 +1,5 @@
 /* Job control: sessions, groups of processes, stopping and continuing. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/wait.h>
 

@@ -1,5 +1,5 @@
 /* What a boot puts into /dev and /etc. It hides the real files. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 struct inode *install_inode(struct machine *m, const char *path, mode_t mode)
 {

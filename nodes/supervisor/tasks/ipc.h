@@ -6,7 +6,7 @@
 #include <sys/sem.h>
 #include <unistd.h>
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 enum ipc_kind { IPC_SEMAPHORES, IPC_QUEUE };
 

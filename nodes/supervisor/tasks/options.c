@@ -1,5 +1,5 @@
 /* The limits of a process, and prctl(). */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/capability.h>
 #include <sys/prctl.h>

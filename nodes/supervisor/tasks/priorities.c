@@ -1,6 +1,6 @@
 /* What threads ask of the scheduler. The values are kept, but the seed alone chooses who runs. A
  * thread is said to run on the first of its cpus. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/capability.h>
 #include <linux/membarrier.h>

@@ -1,5 +1,5 @@
 /* Threads and processes, and their ends. Guests see ids that count from 100. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/wait.h>
 

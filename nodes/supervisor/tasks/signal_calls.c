@@ -1,5 +1,5 @@
 /* The calls that send signals, and those that take them without a handler. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/capability.h>
 #include <sys/signalfd.h>

@@ -1,6 +1,6 @@
 /* Signals. They wait in the machine, and reach a thread only when it returns from a call. The
  * kernel then builds the handler's frame, so it also knows each handler and each thread's mask. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
 #define HARMLESS                                                                                   \

@@ -1,5 +1,5 @@
 /* What a program can learn of its machine. Every answer is the same everywhere. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/random.h>
 #include <sys/sysinfo.h>

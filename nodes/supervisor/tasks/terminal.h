@@ -5,7 +5,7 @@
 #include <asm/termbits.h>
 #include <sys/ioctl.h>
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #define TYPED_MAX 4096
 #define SHOWN_BYTES_MAX 65536

@@ -1,5 +1,5 @@
 /* Clocks and sleeps. Most readings of a clock never get here: the vDSO answers them. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/resource.h>
 #include <sys/times.h>

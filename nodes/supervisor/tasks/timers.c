@@ -1,5 +1,5 @@
 /* Timers that ring by themselves: timerfd, POSIX timers, setitimer and alarm. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/time.h>
 #include <sys/timerfd.h>

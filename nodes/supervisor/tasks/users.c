@@ -1,6 +1,6 @@
 /* Whom a thread acts as, and its capabilities. As in Linux each thread has its own, and libraries
  * repeat a change in all threads. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <linux/capability.h>
 #include <linux/securebits.h>

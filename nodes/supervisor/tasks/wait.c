@@ -1,5 +1,5 @@
 /* How a process learns that another has ended, stopped or continued. */
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 #include <sys/wait.h>
 

@@ -1,5 +1,5 @@
 /* The files of /proc and /sys about the whole machine. Only the cpu's flags depend on the host. */
-#include "nodes/supervisor/tasks/proc.h"
+#include "nodes/supervisor/proc/proc.h"
 
 #define MASK_WORD_BITS 32
 

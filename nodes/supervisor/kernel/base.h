@@ -1,6 +1,6 @@
 /* What all parts of the simulated kernel share. Source files include kernel.h instead. */
-#ifndef NODES_SUPERVISOR_BASE_H
-#define NODES_SUPERVISOR_BASE_H
+#ifndef NODES_SUPERVISOR_KERNEL_BASE_H
+#define NODES_SUPERVISOR_KERNEL_BASE_H
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,7 +13,7 @@
 
 #include "nodes/supervisor/disk/disk.h"
 #include "nodes/supervisor/guest/guest.h"
-#include "nodes/supervisor/notice.h"
+#include "nodes/supervisor/kernel/notice.h"
 #include "sim/base/sort.h"
 
 #define CALL_WAITS (-5000L)

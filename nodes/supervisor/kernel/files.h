@@ -1,8 +1,8 @@
 /* The system calls on the file system of disk/. */
-#ifndef NODES_SUPERVISOR_FILES_FILES_H
-#define NODES_SUPERVISOR_FILES_FILES_H
+#ifndef NODES_SUPERVISOR_KERNEL_FILES_H
+#define NODES_SUPERVISOR_KERNEL_FILES_H
 
-#include "nodes/supervisor/io/io.h"
+#include "nodes/supervisor/kernel/io.h"
 
 extern const struct call attribute_calls[], file_calls[], inotify_calls[], lock_calls[],
     memory_calls[], open_calls[], path_calls[], segment_calls[], status_calls[], sync_calls[];

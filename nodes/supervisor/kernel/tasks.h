@@ -1,8 +1,8 @@
 /* Processes, signals, time, and what a program can learn of its machine. */
-#ifndef NODES_SUPERVISOR_TASKS_TASKS_H
-#define NODES_SUPERVISOR_TASKS_TASKS_H
+#ifndef NODES_SUPERVISOR_KERNEL_TASKS_H
+#define NODES_SUPERVISOR_KERNEL_TASKS_H
 
-#include "nodes/supervisor/io/io.h"
+#include "nodes/supervisor/kernel/io.h"
 
 extern const struct call clone_calls[], exec_calls[], futex_calls[], group_calls[], queue_calls[],
     semaphore_calls[], option_calls[], priority_calls[], process_calls[], signal_calls[],

@@ -1,5 +1,5 @@
 /* The files of /proc/ID, and of each thread in its folder `task`; see proc(5). */
-#include "nodes/supervisor/tasks/proc.h"
+#include "nodes/supervisor/proc/proc.h"
 
 #include <sched.h>
 #include <sys/sysmacros.h>

@@ -1,4 +1,4 @@
-#include "nodes/supervisor/support.h"
+#include "nodes/supervisor/support/support.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

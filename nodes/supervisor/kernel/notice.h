@@ -1,6 +1,6 @@
 /* What a machine tells the node that owns it. */
-#ifndef NODES_SUPERVISOR_NOTICE_H
-#define NODES_SUPERVISOR_NOTICE_H
+#ifndef NODES_SUPERVISOR_KERNEL_NOTICE_H
+#define NODES_SUPERVISOR_KERNEL_NOTICE_H
 
 #include "sim/node.h"
 

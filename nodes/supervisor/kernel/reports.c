@@ -1,4 +1,4 @@
-#include "nodes/supervisor/reports.h"
+#include "nodes/supervisor/kernel/reports.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

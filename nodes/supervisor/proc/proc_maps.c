@@ -1,5 +1,5 @@
 /* /proc/ID/maps: the regions that the real kernel knows, under the names of the simulated files. */
-#include "nodes/supervisor/tasks/proc.h"
+#include "nodes/supervisor/proc/proc.h"
 
 #include <sys/sysmacros.h>
 

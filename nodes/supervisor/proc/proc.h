@@ -1,10 +1,10 @@
 /* The files of /proc and /sys, as tables. Folders follow from the paths. */
-#ifndef NODES_SUPERVISOR_TASKS_PROC_H
-#define NODES_SUPERVISOR_TASKS_PROC_H
+#ifndef NODES_SUPERVISOR_PROC_PROC_H
+#define NODES_SUPERVISOR_PROC_PROC_H
 
 #include <inttypes.h>
 
-#include "nodes/supervisor/kernel.h"
+#include "nodes/supervisor/kernel/kernel.h"
 
 /* What a path is about. */
 struct subject {

@@ -1,6 +1,6 @@
 /* Finds the reports of sanitizers and of Go's race detector in a program's output. */
-#ifndef NODES_SUPERVISOR_REPORTS_H
-#define NODES_SUPERVISOR_REPORTS_H
+#ifndef NODES_SUPERVISOR_KERNEL_REPORTS_H
+#define NODES_SUPERVISOR_KERNEL_REPORTS_H
 
 #include <stdbool.h>
 

@@ -4,14 +4,14 @@
  * A handler returns the call's result, -errno, or CALL_WAITS after it has noted in the thread what
  * it waits for. The scheduler calls the handler again, with `again` set, once that has happened or
  * the deadline has passed. */
-#ifndef NODES_SUPERVISOR_KERNEL_H
-#define NODES_SUPERVISOR_KERNEL_H
+#ifndef NODES_SUPERVISOR_KERNEL_KERNEL_H
+#define NODES_SUPERVISOR_KERNEL_KERNEL_H
 
-#include "nodes/supervisor/files/files.h"
-#include "nodes/supervisor/io/io.h"
-#include "nodes/supervisor/net/net.h"
-#include "nodes/supervisor/reports.h"
-#include "nodes/supervisor/tasks/tasks.h"
+#include "nodes/supervisor/kernel/files.h"
+#include "nodes/supervisor/kernel/io.h"
+#include "nodes/supervisor/kernel/net.h"
+#include "nodes/supervisor/kernel/reports.h"
+#include "nodes/supervisor/kernel/tasks.h"
 
 enum wait {
     WAIT_NONE,

@@ -1,8 +1,8 @@
 /* Sockets, as the rest of the kernel sees them. */
-#ifndef NODES_SUPERVISOR_NET_NET_H
-#define NODES_SUPERVISOR_NET_NET_H
+#ifndef NODES_SUPERVISOR_KERNEL_NET_H
+#define NODES_SUPERVISOR_KERNEL_NET_H
 
-#include "nodes/supervisor/io/io.h"
+#include "nodes/supervisor/kernel/io.h"
 
 extern const struct call socket_calls[], message_calls[], socket_option_calls[];
 #define NET_FAMILIES socket_calls, message_calls, socket_option_calls

@@ -1,8 +1,8 @@
 /* How closely the supervisor follows Linux: one table of the system calls, socket families,
  * options and files that programs can use. Its rows are in the support.def beside their code.
  * Whatever has no row is refused. The manual's page and the notes of a run come from it. */
-#ifndef NODES_SUPERVISOR_SUPPORT_H
-#define NODES_SUPERVISOR_SUPPORT_H
+#ifndef NODES_SUPERVISOR_SUPPORT_SUPPORT_H
+#define NODES_SUPERVISOR_SUPPORT_SUPPORT_H
 
 #include <stddef.h>
 

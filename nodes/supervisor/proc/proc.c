@@ -1,6 +1,6 @@
 /* Serves the tables of proc.h. An inode is made when a program looks for it, and its path alone
  * says what it shows. */
-#include "nodes/supervisor/tasks/proc.h"
+#include "nodes/supervisor/proc/proc.h"
 
 #define DIGITS_MAX 9
 #define WRITE_BYTES_MAX 64

@@ -1,8 +1,8 @@
 /* Descriptors, and what all kinds of open file share. */
-#ifndef NODES_SUPERVISOR_IO_IO_H
-#define NODES_SUPERVISOR_IO_IO_H
+#ifndef NODES_SUPERVISOR_KERNEL_IO_H
+#define NODES_SUPERVISOR_KERNEL_IO_H
 
-#include "nodes/supervisor/base.h"
+#include "nodes/supervisor/kernel/base.h"
 
 extern const struct call descriptor_calls[], epoll_calls[], io_calls[], pipe_calls[], poll_calls[],
     control_calls[], splice_calls[];

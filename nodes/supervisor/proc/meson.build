@@ -1,0 +1,6 @@
+supervisor_sources += files(
+  'proc.c',
+  'proc_machine.c',
+  'proc_maps.c',
+  'proc_process.c',
+)
