@@ -6,6 +6,7 @@ With WANT=42 all pass. With another number, `first` and `second` fail.
 import json
 import shutil
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -134,16 +135,20 @@ RUNNERS = {
 }
 
 
-def install(runner):
+def install(runner: Runner) -> bool:
     """Writes the project into the current folder. False if the runner is missing."""
     for name, text in {**runner.files, "answer": "42"}.items():
         Path(name).parent.mkdir(exist_ok=True)
         Path(name).write_text(text)
     words = runner.native.split()
-    return shutil.which(words[0]) and subprocess.run(words, capture_output=True, check=False).returncode == 0
+    if not shutil.which(words[0]):
+        return False
+    return subprocess.run(words, capture_output=True, check=False).returncode == 0
 
 
-def run(program, command, want, seed=1, accept=()):
+def run(
+    program: str, command: str, want: int, seed: int = 1, accept: Sequence[str] = ()
+) -> tuple[int, str, str]:
     """Returns the exit code, the hash, and what tests_pass quotes."""
     web = {"command": "/usr/bin/python3 -m http.server 80", "ports": [{"published": 8080, "target": 80}]}
     test = {"command": command, "environment": {"WANT": str(want)}, "accept": accept}
