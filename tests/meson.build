@@ -243,6 +243,10 @@ if not get_option('core_only')
   test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
     suite: 'release', priority: 2, env: tests_env)
   if supervises
+    foreach prefix, suite : {'test': 'medium', 'example': 'long'}
+      test('own_hunts_' + prefix, python, args: [files('services/hunt_check.py'), prefix + '_'],
+        protocol: 'tap', timeout: 600, suite: suite, priority: 1, env: tests_env)
+    endforeach
     foreach prefix, suite : {'test': 'medium', 'runner': 'long', 'release': 'release'}
       test('own_services_' + prefix, python, args: [files('services/services_check.py'), prefix + '_'],
         protocol: 'tap', timeout: 600, suite: suite, priority: 1, env: tests_env)
