@@ -92,8 +92,9 @@ def test_a_compose_file_equals_its_import_in_any_checkout():
     given("run", "q/saved/s.json", "--trust", says=[first["hash"], "no effect: db.init"])
     given("run", "q/saved/s.json", "--", "false", code=1)
     given("run", "q/saved/s.json", code=2, says=["--trust"])
-    fallacy("run", "q/saved/s.json", "--trust", code=2,
-            says=["compose.yaml:3: the variable SHELLS is missing"])
+    fallacy(
+        "run", "q/saved/s.json", "--trust", code=2, says=["compose.yaml:3: the variable SHELLS is missing"]
+    )
     Path("q/db.env").write_text("")
     given("run", "q/saved/s.json", "--trust", code=2, says=["LISTED is missing"])
     fallacy("run", "q/compose.yaml", "--trust", "--set", "duration=2s", says=["SHELLS is not set"])
@@ -111,8 +112,19 @@ def test_a_compose_file_replays_and_keeps_its_secrets():
     text += given("export", "r.db", "--format", "scenario", "--out", "-", "--trust")
     text += given("run", "small.json", "--trust")
     assert "hunter2" not in text + Path("small.json").read_text() + Path("r.db").read_text("latin-1")
-    given("sweep", "p/compose.yaml", "p/more.yaml", "--profile", "x", "--seeds", "1..1", "--", "false",
-          code=1, says=["p/compose.yaml p/more.yaml --profile x --seed 1", "-- false"])
+    given(
+        "sweep",
+        "p/compose.yaml",
+        "p/more.yaml",
+        "--profile",
+        "x",
+        "--seeds",
+        "1..1",
+        "--",
+        "false",
+        code=1,
+        says=["p/compose.yaml p/more.yaml --profile x --seed 1", "-- false"],
+    )
     Path("p/compose.yaml").write_text(Path("p/compose.yaml").read_text() + "# A change.")
     os.chdir("p")
     given("replay", "../r.db", "--trust", says=["identical", "compose.yaml has changed"])
