@@ -484,7 +484,9 @@ static void make_for_tests(struct lasting *l, const cJSON *starts)
     for (size_t i = 0; i < 2; i++) {
         tree_set(both[i], "title",
                  cJSON_CreateString(i ? "The mildest faults of a finding" : title));
-        tree_set(both[i], "why", cJSON_CreateString(l->failure->detail));
+        tree_set(both[i], "why",
+                 cJSON_CreateString(i ? "The test must pass despite these faults."
+                                      : l->failure->detail));
         cJSON_DeleteItemFromObjectCaseSensitive(both[i], "expect_over_seeds");
     }
     cJSON *expect = tree_get(l->test, "expect");

@@ -6,7 +6,6 @@ Prints TAP. The program is $FALLACY. The prefix is test_, or example_ for docs/e
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -45,7 +44,7 @@ def fallacy(*words, code=0, says=()):
     done = subprocess.run([PROGRAM, *words], capture_output=True, text=True, timeout=500, check=False,
                           env={**os.environ, "PATH": "/usr/bin:/bin"})
     text = done.stdout + done.stderr
-    assert done.returncode == code and all(part in text for part in says), f"exit code {done.returncode}: {text}"
+    assert done.returncode == code and all(part in text for part in says), (done.returncode, text)
     return done.stdout
 
 
@@ -93,7 +92,7 @@ def test_a_lost_reply_is_explained_and_its_test_lasts():
 def test_the_fixed_system_survives_each_default_fault():
     write_project(True, "    x-fallacy: {operations: {save: sync}, upgrade: {environment: {V: '2'}}}\n")
     result = json.loads(hunt("--json", seeds="1..9"))
-    assert set(result["faults"]) == {"disconnect", "kill", "hold", "pause", "link", "partition", "command"}, result
+    assert set(result["faults"]) == {"disconnect", "kill", "hold", "pause", "link", "partition", "command"}
     assert result["seeds"] == 9 and not Path("p/findings").exists()
     assert json.loads(hunt("--json", "--faults=clock_step,clock_drift,restart"))["seeds"] == 3
 
@@ -164,23 +163,13 @@ def test_each_command_names_what_is_not_simulated():
     assert "acct" in str(json.loads(fallacy("explain", test, "--trust", "--json"))["not_simulated"])
 
 
-def unpack_postgresql():
-    """Installing the package would create a cluster and start it."""
-    script = """apt-get download $(apt-cache depends postgresql | grep -om1 'postgresql-[0-9]\\+') &&
-        dpkg-deb -x postgresql-*.deb .postgresql"""
-    if subprocess.run(script, shell=True, capture_output=True, check=False).returncode:
-        raise tap.Skip("PostgreSQL is neither installed nor available from apt")
-    edit("start-db", "/usr/lib/", "$PWD/.postgresql/usr/lib/")
-
-
 def example_charges_twice_until_it_is_fixed():
     if subprocess.run(["/usr/bin/python3", "-c", "import psycopg2, pytest"], check=False).returncode:
         raise tap.Skip("python3-psycopg2 or python3-pytest is missing")
-    os.chdir(shutil.copytree(ROOT / "docs/examples/charge", "charge"))
-    if not list(Path("/usr/lib/postgresql").glob("*/bin/initdb")):
-        unpack_postgresql()
-    fallacy("hunt", "compose.yaml", "--findings=1", "--jobs=1", "--budget=0", "--seeds=1..20", "--", "pytest",
-            code=1, says=["assert [500, 500"])
+    subprocess.run([ROOT / "tests/tools/example", "charge"], stdout=sys.stderr, check=True)
+    os.chdir("charge")
+    fallacy("hunt", "compose.yaml", "--findings=1", "--jobs=1", "--budget=0", "--seeds=1..20",
+            "--", "pytest", code=1, says=["assert [500, 500"])
     subprocess.run(["patch", "-sp1", "-i", "fix.patch"], check=True)
     fallacy("test", "findings", "--trust")
 

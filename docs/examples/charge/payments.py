@@ -5,11 +5,12 @@ import os
 import time
 from contextlib import closing, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
 
-import psycopg2
+import psycopg2  # type: ignore
 
 
-def query(statement, *values):
+def query(statement: str, *values: object) -> Any:
     """Runs a statement, and tries again while the database is away."""
     while True:
         try:
@@ -24,20 +25,20 @@ def query(statement, *values):
 
 
 class Payments(BaseHTTPRequestHandler):
-    def handle(self):
+    def handle(self) -> None:
         with suppress(ConnectionError):  # The client has gone.
             super().handle()
 
-    def do_POST(self):
+    def do_POST(self) -> None:
         cents = int(self.headers["Cents"])
         query("INSERT INTO charges VALUES (%s, %s)", self.path, cents)
         self.answer("charged")
 
-    def do_GET(self):
+    def do_GET(self) -> None:
         rows = query("SELECT cents FROM charges WHERE order_id = %s", self.path)
         self.answer([cents for (cents,) in rows])
 
-    def answer(self, value):
+    def answer(self, value: object) -> None:
         body = json.dumps(value).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))

@@ -4,7 +4,7 @@ from http.client import HTTPException
 from urllib.request import Request, urlopen
 
 
-def call(method, order, **headers):
+def call(method: str, order: str, **headers: str) -> object:
     """Asks the payment service until it answers, as the shop does."""
     request = Request(f"http://localhost:8000/{order}", headers=headers, method=method)
     while True:
@@ -15,7 +15,7 @@ def call(method, order, **headers):
             time.sleep(1)
 
 
-def test_each_order_is_charged_once():
+def test_each_order_is_charged_once() -> None:
     for order in ["book", "lamp", "desk"]:
-        call("POST", order, cents=500)
+        call("POST", order, cents="500")
         assert call("GET", order) == [500]
