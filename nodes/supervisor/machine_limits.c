@@ -4,7 +4,7 @@
 
 #define COMPUTING_S_MAX 10
 #define SLOWDOWN_MAX 100          /* Cpu time for each unit of virtual time, in the long term. */
-#define WORKING_FACTOR 12         /* A program that reads and writes may compute so much longer. */
+#define WORKING_FACTOR 12         /* A program that visibly works may compute so much longer. */
 #define OPENING_NS (100 * SIM_MS) /* Cpu time for each new file, socket or process. */
 
 uint64_t limits_computing_ns(const struct machine *m)
@@ -54,8 +54,8 @@ static void check_pace(struct machine *m, const struct thread *t)
         OPENING_NS * (m->numbers - m->pace.numbers);
     m->pace.numbers = m->numbers;
     m->pace.excess_ns +=
-        (cpu_ns - sim_min(cpu_ns, m->pace.cpu_ns)) / (m->pace.transfers ? WORKING_FACTOR : 1);
-    m->pace.transfers = false;
+        (cpu_ns - sim_min(cpu_ns, m->pace.cpu_ns)) / (m->pace.works ? WORKING_FACTOR : 1);
+    m->pace.works = false;
     m->pace.excess_ns -= sim_min(m->pace.excess_ns, allowed_ns);
     m->pace.cpu_ns = cpu_ns;
     m->pace.now_ns = now_ns(m);

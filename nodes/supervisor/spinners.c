@@ -5,6 +5,7 @@
 #include "sim/world/program.h"
 
 #define LOOK_STEPS 32
+#define WALKED_PAGES 40         /* Of the 64 bits of their set. */
 #define SPINNING_S_MAX 30       /* Of virtual time, in which no spinner reads or writes. */
 #define BREAK_NS (100 * SIM_MS) /* Without a spinner for so long, that time begins anew. */
 #define POLLS_MAX 300000        /* Yields and readings of the clock in a row, of 1 ms each. */
@@ -31,7 +32,11 @@ static bool must_preempt(struct thread *t, uint32_t look)
     struct machine *m = t->machine;
     const uint64_t cpu_ns = guest_cpu_ns(&t->guest);
     m->spinning.cpu_ns = look == 1 ? cpu_ns : m->spinning.cpu_ns;
-    if ((t->process->thread_count == 1 && !m->alarms) ||
+    m->spinning.pages = look == 1 ? 0 : m->spinning.pages;
+    /* A loop that waits uses few pages, unlike a garbage collector or a sort. */
+    const bool walks = __builtin_popcountll(m->spinning.pages) >= WALKED_PAGES;
+    m->pace.works |= walks;
+    if (walks || (t->process->thread_count == 1 && !m->alarms) ||
         (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 2)) {
         return false;
     }
@@ -63,6 +68,7 @@ bool spinner_park(struct thread *t, uint32_t look)
     struct spin *spin = &spinner.spin;
     if (!must_preempt(t, look)) {
         if (!spin_find(&t->guest, look_steps(m, look), spin)) {
+            m->spinning.pages |= UINT64_C(1) << sim_mix64(spin->last_page) % 64;
             return false;
         }
         call_uses(t, "%s", spin->counts ? "a spinning loop with a counter" : "a spinning loop");
@@ -124,7 +130,7 @@ static bool transfers(long call)
 
 void spinner_called(struct thread *t)
 {
-    t->machine->pace.transfers |= transfers(t->call);
+    t->machine->pace.works |= transfers(t->call);
     if (t->has_spun && transfers(t->call)) {
         t->machine->spinning.preempts = false;
         t->machine->spinning.since_ns = now_ns(t->machine);

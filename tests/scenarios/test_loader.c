@@ -135,6 +135,11 @@ Test(loader, loads_every_key)
     cr_expect_eq(s.plan.fault_count, 29, "an administrator's two settings are two faults");
     cr_expect_eq(sim_plan_check(&s.plan, 0, SIM_CHECK_LIVENESS)->expected, SIM_EXPECT_SOMETIMES);
     char *text = read_whole("tests/fuzz/every_key.json");
+    struct scenario services; /* Apart, because it needs trust. */
+    scenario_trusted = true;
+    must_load(&services, "tests/services/every_key.json", NULL, 0);
+    strcat(text, services.text);
+    scenario_release(&services);
     for (uint32_t i = 0; i < LOAD_OBJECT_COUNT; i++) {
         expect_keys(text, load_objects[i].keys);
     }

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "cli/common/given.h"
 #include "cli/kafka/sets.h"
 #include "cli/kafka/verify/verify.h"
 #include "reports/base/errors.h"
@@ -51,7 +52,7 @@ static bool load(const struct request *request, struct scenario *scenario,
     sets.items[sets.count++] = "checks=all"; /* The figures belong to checks. */
     const bool good = options_load(scenario, request->file, &sets);
     free((void *)sets.items);
-    if (!good && !options_is_scenario(request->file)) {
+    if (!good && (given_is_compose(request->file) || !options_is_scenario(request->file))) {
         errors_add("expected a scenario, such as `fallacy kafka import` writes");
     }
     return good;

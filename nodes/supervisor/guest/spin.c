@@ -112,9 +112,12 @@ static bool find_path(struct loop *loop, uint32_t steps)
     static uint64_t path[STEPS_MAX];
     for (uint32_t i = 0; i < steps; i++) {
         path[i] = loop->guest->registers.rip;
-        if (!instruction_read(loop->guest, &(struct instruction){0}) || !guest_step(loop->guest)) {
+        struct instruction next;
+        if (!instruction_read(loop->guest, &next) || !guest_step(loop->guest)) {
             return false;
         }
+        loop->spin->last_page =
+            next.addresses[2] ? next.addresses[2] / PAGE_SIZE : loop->spin->last_page;
     }
     uint32_t length = 1;
     while (2 * length <= steps &&

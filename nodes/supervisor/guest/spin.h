@@ -21,6 +21,7 @@ struct spin {
     uint32_t line_count; /* Of the memory that the loop uses. */
     uint64_t lines[SPIN_LINES_MAX];
     uint64_t memory_hash;
+    uint64_t last_page; /* The last that an operand named, even if no spin was found. */
 };
 
 /* Look at an interrupted guest for `steps` instructions, and longer if they repeat. */

@@ -133,13 +133,14 @@ struct machine {
         uint64_t now_ns;    /* Virtual. */
         uint64_t excess_ns; /* Cpu time that no progress of virtual time has made up for. */
         uint32_t numbers;
-        bool transfers; /* A program has read or written since the last look. */
+        bool works; /* A program has read, written or walked its memory since the last look. */
     } pace;
     struct {
         uint64_t since_ns;
         uint64_t seen_ns;   /* When a thread was last parked. */
         uint32_t lap_steps; /* Of the last loop. */
         uint64_t cpu_ns;    /* Real, at the first look at the running thread. */
+        uint64_t pages;     /* A hash set of those that it was seen to use since then. */
         bool preempts;
     } spinning;
     long (*read_input)(void *data, size_t size_bytes); /* As in struct machine_options. */

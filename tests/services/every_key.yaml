@@ -1,0 +1,3 @@
+services:
+  idle:
+    command: sleep 99
