@@ -76,6 +76,22 @@ def test_options_and_mistakes():
     assert "--memory" in shell(":", "--memory", "much", code=2).stderr
 
 
+AS_ROOT = """import os, unittest
+fails = unittest.TestCase().assertRaises
+os.mkdir("shared"); os.chmod("shared", 0o3777); os.chroot("shared")
+fails(FileNotFoundError, os.getcwd)
+os.chdir("/"); os.setgroups([]); os.setgid(55); os.setuid(55); os.umask(0)
+assert os.getcwd() == "/"
+fails(PermissionError, os.setxattr, ".", "user.a", b"a")
+for asked, given in (0o2777, 0o777), (0o2666, 0o2666):
+    assert os.fstat(os.open(str(asked), os.O_CREAT, asked)).st_mode & 0o7777 == given
+"""
+
+
+def test_a_daemon_enters_a_shared_folder_and_drops_root():
+    fallacy("exec", "--user", "root", "--", PYTHON, "-c", AS_ROOT)
+
+
 def test_what_is_not_simulated_is_named():
     assert re.search("refused +unshare: ", shell("unshare -n true", code=1).stderr)
     command = "echo one; echo two; unshare -n true"

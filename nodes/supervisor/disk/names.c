@@ -79,6 +79,9 @@ struct inode *disk_new_inode_in(struct disk *disk, const struct inode *folder,
     inode->mount = folder->mount;
     inode->user = user->id;
     inode->group = folder->mode & S_ISGID ? folder->group : user->group;
+    if (!S_ISDIR(mode) && mode & S_IXGRP && !disk_in_group(user, inode->group)) {
+        inode->mode &= ~(mode_t)S_ISGID;
+    }
     return inode;
 }
 

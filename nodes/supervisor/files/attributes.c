@@ -161,6 +161,10 @@ static long may_use(const struct thread *t, const struct inode *inode, const cha
         return -EROFS;
     }
     if (begins(name, "user.")) {
+        if (access == W_OK && S_ISDIR(inode->mode) && inode->mode & S_ISVTX &&
+            !disk_owns(&t->process->user, inode)) {
+            return -EPERM;
+        }
         return !S_ISREG(inode->mode) && !S_ISDIR(inode->mode)   ? denied
                : disk_permits(&t->process->user, inode, access) ? 0
                                                                 : -EACCES;

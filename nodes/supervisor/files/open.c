@@ -40,6 +40,9 @@ static long may_open(const struct credentials *user, const struct inode *inode, 
 
 static long open_inode(struct thread *t, struct inode *inode, int flags)
 {
+    if (flags & O_DIRECT && !allows_direct_io(inode)) {
+        return -EINVAL;
+    }
     if (inode->generator && inode->generator->open) {
         return inode->generator->open(t, inode, flags);
     }

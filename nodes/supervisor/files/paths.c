@@ -85,13 +85,25 @@ long path_inode(struct thread *t, struct at at, int flags, struct inode **inode)
 
 /* ---- A process's folders ------------------------------------------------------------------- */
 
+#define UNREACHABLE "(unreachable)" /* Begins a path that is outside the process's root. */
+
+static bool is_inside_root(const struct process *process)
+{
+    const struct inode *folder = process->folder;
+    while (folder != process->root && folder->name) {
+        folder = folder->parent;
+    }
+    return folder == process->root;
+}
+
 static long on_getcwd(struct thread *t)
 {
-    char path[PATH_MAX];
+    char path[sizeof UNREACHABLE + PATH_MAX] = UNREACHABLE;
     if (t->process->folder->names == 0) {
         return -ENOENT;
     }
-    if (!disk_path_below(t->process->root, t->process->folder, path)) {
+    char *rest = is_inside_root(t->process) ? path : path + strlen(path);
+    if (!disk_path_below(t->process->root, t->process->folder, rest)) {
         return -ENAMETOOLONG;
     }
     const size_t size_bytes = strlen(path) + 1;

@@ -85,6 +85,12 @@ static long control_owner(const struct thread *t, struct file *file, int command
 
 static long set_flags(const struct thread *t, struct file *file, int changed, int flags)
 {
+    if (flags & changed & O_DIRECT && !allows_direct_io(file->inode)) {
+        if (S_ISFIFO(file->type->mode)) {
+            call_uses(t, "O_DIRECT on a pipe");
+        }
+        return -EINVAL;
+    }
     file->flags = (file->flags & ~changed) | (flags & changed);
     file->async_descriptor = int_argument(t, 0);
     return 0;

@@ -55,6 +55,11 @@ struct descriptor {
     bool closes_on_exec;
 };
 
+static inline bool allows_direct_io(const struct inode *inode)
+{
+    return inode && S_ISREG(inode->mode) && inode->mount != MOUNT_PROC && inode->mount != MOUNT_SYS;
+}
+
 /* ---- descriptors.c --------------------------------------------------------------------------- */
 
 /* Without a reference; `size_bytes` is that of the type's struct. */

@@ -140,9 +140,9 @@ static void encode(const struct packet *p, uint8_t *bytes)
     sim_put32(bytes + PACKET_PORTS_AT, p->from.port | (uint32_t)p->to.port << 16);
     bytes[8] = address_is_v4(p->to.address);
     bytes[9] = p->is_probe;
-    bytes[10] = p->hops;
-    bytes[11] = p->traffic_class;
     if (p->kind < PACKET_DATAGRAM) {
+        bytes[10] = (uint8_t)p->mss_bytes;
+        bytes[11] = (uint8_t)(p->mss_bytes >> 8);
         sim_put32(bytes + 12, p->window_bytes);
         sim_put64(bytes + PACKET_SEQUENCE_AT, p->sequence);
         sim_put64(bytes + 24, p->acknowledged);
@@ -150,6 +150,8 @@ static void encode(const struct packet *p, uint8_t *bytes)
         sim_put64(bytes + 40, p->echoed);
         sim_put32(bytes + 48, p->echoed_bytes);
     } else {
+        bytes[10] = p->hops;
+        bytes[11] = p->traffic_class;
         memcpy(bytes + 12, &p->to.address, sizeof p->to.address);
     }
     sim_put32(bytes, checksum(p->kind, bytes));
@@ -169,10 +171,9 @@ static bool decode(const struct network *n, const struct sim_event *event, struc
                          .to = {address_of(sim_self(n->env), bytes[8]), (uint16_t)(ports >> 16)},
                          .data = bytes + header_bytes(kind),
                          .size_bytes = event->size_bytes - header_bytes(kind),
-                         .is_probe = bytes[9],
-                         .hops = bytes[10],
-                         .traffic_class = bytes[11]};
+                         .is_probe = bytes[9]};
     if (kind < PACKET_DATAGRAM) {
+        p->mss_bytes = (uint16_t)(bytes[10] | bytes[11] << 8);
         p->window_bytes = sim_get32(bytes + 12);
         p->sequence = sim_get64(bytes + PACKET_SEQUENCE_AT);
         p->acknowledged = sim_get64(bytes + 24);
@@ -180,6 +181,8 @@ static bool decode(const struct network *n, const struct sim_event *event, struc
         p->echoed = sim_get64(bytes + 40);
         p->echoed_bytes = sim_get32(bytes + 48);
     } else {
+        p->hops = bytes[10];
+        p->traffic_class = bytes[11];
         memcpy(&p->to.address, bytes + 12, sizeof p->to.address);
     }
     return true;

@@ -4,6 +4,7 @@
 #define BUFFER_BYTES_MAX (4 << 20) /* net.core.rmem_max and wmem_max. */
 #define RECEIVE_BYTES_MIN 2304
 #define SEND_BYTES_MIN 4608
+#define IPV6_MTU_BYTES_MIN 1280
 #define CONGESTION_NAME "reno"
 
 static const struct row {
@@ -75,7 +76,8 @@ static long set_number(const struct thread *t, struct socket *s, int number)
     }
     const enum option option = (enum option)(row - rows);
     if (number < row->low || number > row->high ||
-        (option == OPTION_IPV6_V6ONLY && s->local.port) || (option == OPTION_IP_TTL && !number)) {
+        (option == OPTION_IPV6_V6ONLY && s->local.port) || (option == OPTION_IP_TTL && !number) ||
+        (option == OPTION_IPV6_MTU && number && number < IPV6_MTU_BYTES_MIN)) {
         return -EINVAL;
     }
     number = row->is_flag ? number != 0 : number == -1 && row->low == -1 ? row->standard : number;

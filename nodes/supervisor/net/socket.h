@@ -177,7 +177,8 @@ struct packet {
     uint8_t hops;
     uint8_t traffic_class;
     /* TCP. Sequence numbers have 64 bits, so they never wrap. */
-    bool is_probe; /* It asks for an acknowledgement. */
+    bool is_probe;      /* It asks for an acknowledgement. */
+    uint16_t mss_bytes; /* The sender's TCP_MAXSEG. */
     uint32_t window_bytes;
     uint64_t sequence;
     uint64_t acknowledged;

@@ -6,6 +6,7 @@
 #define ETHERNET_MSS_BYTES 1448
 #define IPV6_EXTRA_BYTES 20
 #define MSS_BYTES_MIN 88
+#define TIMESTAMP_BYTES 12
 
 /* ---- Life ---------------------------------------------------------------------------------- */
 
@@ -33,19 +34,23 @@ void tcp_init(struct socket *s)
     s->options.buffer_bytes[OUTPUT] = FIRST_SEND_BYTES;
 }
 
+void tcp_limit_mss(struct connection *c, uint32_t asked_bytes)
+{
+    if (asked_bytes >= MSS_BYTES_MIN) {
+        c->mss_bytes = (uint32_t)sim_min(c->mss_bytes, asked_bytes - TIMESTAMP_BYTES);
+    }
+}
+
 void tcp_open(struct socket *s, int state)
 {
     struct connection *c = s->tcp;
     struct sim_env *env = s->network->env;
-    const uint32_t asked_bytes = (uint32_t)OPTION(s, TCP_MAXSEG);
     c->node = address_node(env, s->remote.address);
     c->mss_bytes =
         c->node == sim_self(env)
             ? LOOPBACK_MSS_BYTES
             : ETHERNET_MSS_BYTES - (address_is_v4(s->remote.address) ? 0 : IPV6_EXTRA_BYTES);
-    if (asked_bytes >= MSS_BYTES_MIN && asked_bytes < c->mss_bytes) {
-        c->mss_bytes = asked_bytes;
-    }
+    tcp_limit_mss(c, (uint32_t)OPTION(s, TCP_MAXSEG));
     /* Far from those of any earlier connection between the same ports. */
     c->first = c->acknowledged = c->sent = ((uint64_t)sim_random_u32(env) + 1) << 30;
     c->written = c->first + 1;
@@ -133,13 +138,14 @@ static long connect_tcp(struct thread *t, struct socket *s, const struct name *n
     if (s->state == TCP_LISTEN || s->tcp->is_confirmed) {
         return -EISCONN;
     }
+    s->tcp->is_repeated = t->again ? s->tcp->is_repeated : s->tcp->is_begun;
     const long error = s->tcp->is_begun || t->again ? 0 : begin_connect(t, s, name);
     if (error) {
         return error;
     }
     if (s->state == TCP_SYN_SENT) {
         const long waits = socket_wait(t, s, OUTPUT, 0);
-        return waits != -EAGAIN ? waits : t->again ? -EINPROGRESS : -EALREADY;
+        return waits != -EAGAIN ? waits : s->tcp->is_repeated ? -EALREADY : -EINPROGRESS;
     }
     if (s->state == TCP_CLOSE) {
         dissolve(s);

@@ -5,7 +5,7 @@
  *     tcp_output.c  what is sent, and sent again
  *     tcp_timer.c   when to try again, and when to give up
  *
- * Every packet is acknowledged at once and selectively. Links keep packets in order, so a packet is
+ * Data is acknowledged at once and selectively. Links keep packets in order, so a packet is
  * lost if a later one was acknowledged (RFC 8985). The congestion window grows as Reno's does. */
 #ifndef NODES_SUPERVISOR_NET_TCP_H
 #define NODES_SUPERVISOR_NET_TCP_H
@@ -33,7 +33,15 @@ struct early {
     uint8_t data[];
 };
 
-enum tcp_timer { TIMER_NONE, TIMER_RESEND, TIMER_WINDOW, TIMER_CORK, TIMER_KEEP_ALIVE, TIMER_END };
+enum tcp_timer {
+    TIMER_NONE,
+    TIMER_ACK,
+    TIMER_RESEND,
+    TIMER_WINDOW,
+    TIMER_CORK,
+    TIMER_KEEP_ALIVE,
+    TIMER_END
+};
 
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): ordered by topic. */
 struct connection {
@@ -42,6 +50,7 @@ struct connection {
     bool is_orphan;    /* Closed by its program. */
     bool is_begun;     /* By connect(), */
     bool is_confirmed; /* which has reported success. */
+    bool is_repeated;  /* The latest connect() found it begun. */
     /* Sending: first <= acknowledged <= sent <= written, plus 1 for a FIN. */
     uint64_t first;
     uint64_t acknowledged;
@@ -70,6 +79,7 @@ struct connection {
     struct bytes incoming;
     struct early *early;
     bool has_fin;
+    bool owes_ack; /* The last packet of the handshake waits for data to travel with. */
     /* Times. */
     uint64_t rtt_ns; /* Smoothed; 0: unknown. */
     uint64_t deviation_ns;
@@ -103,6 +113,7 @@ void tcp_init(struct socket *s);
 void tcp_clear(struct connection *c);
 /* Begin the handshake with `s->remote`, in one of the two opening states. */
 void tcp_open(struct socket *s, int state);
+void tcp_limit_mss(struct connection *c, uint32_t asked_bytes); /* 0: no limit. */
 void tcp_finish(struct socket *s, int error);
 void tcp_abort(struct socket *s, int error); /* The same, and the peer gets a reset. */
 bool tcp_is_writable(const struct socket *s);

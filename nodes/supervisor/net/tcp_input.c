@@ -66,6 +66,7 @@ static void on_connect(struct socket *s, const struct packet *p)
         socket_set_port(child, p->to.port);
         take_syn(child->tcp, p);
         tcp_open(child, TCP_SYN_RECV);
+        tcp_limit_mss(child->tcp, p->mss_bytes);
     } else if (s->state == TCP_SYN_RECV) {
         tcp_probe_tail(s);
     } else if (s->state == TCP_SYN_SENT) { /* Both ends connect at once. */
@@ -87,6 +88,8 @@ static bool establish(struct socket *s, const struct packet *p)
             return false;
         }
         take_syn(c, p);
+        tcp_limit_mss(c, p->mss_bytes);
+        c->owes_ack = !OPTION(s, TCP_QUICKACK) || OPTION(s, TCP_DEFER_ACCEPT);
     } else {
         const uint64_t deferred_ns = (uint64_t)OPTION(s, TCP_DEFER_ACCEPT) * SIM_S;
         if (is_full(s->listener) ||
@@ -184,7 +187,7 @@ static void on_packet(struct socket *s, const struct packet *p)
     if (p->kind == PACKET_DATA || p->kind == PACKET_CLOSE) {
         take(s, p);
     }
-    if (p->kind != PACKET_WINDOW || p->is_probe) {
+    if (p->kind == PACKET_ACCEPT ? !c->owes_ack : p->kind != PACKET_WINDOW || p->is_probe) {
         acknowledge(s, p);
     }
     tcp_output(s);

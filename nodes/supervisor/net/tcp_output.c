@@ -36,6 +36,8 @@ void tcp_emit(struct socket *s, enum sim_packet_class class, struct packet packe
 {
     struct connection *c = s->tcp;
     c->receive_limit = receive_limit(s);
+    c->owes_ack = false;
+    packet.mss_bytes = (uint16_t)OPTION(s, TCP_MAXSEG);
     packet.from = s->local;
     packet.to = s->remote;
     packet.sequence = packet.sequence ? packet.sequence : c->sent;

@@ -4,6 +4,7 @@
 #define FIRST_TIMEOUT_NS SIM_S
 #define TIMEOUT_NS_MIN (200 * SIM_MS)
 #define TIMEOUT_NS_MAX (120 * SIM_S)
+#define ACK_DELAY_NS (200 * SIM_MS)
 #define TAIL_SLACK_NS (2 * SIM_MS)
 #define END_NS (60 * SIM_S) /* Of TIME_WAIT, and tcp_fin_timeout. */
 #define RETRIES 15          /* tcp_retries2 */
@@ -71,6 +72,9 @@ static enum tcp_timer needed_timer(const struct socket *s)
     if (c->sent < c->written) {
         return c->sent < c->send_limit ? TIMER_CORK : TIMER_WINDOW;
     }
+    if (c->owes_ack) {
+        return TIMER_ACK;
+    }
     return OPTION(s, SO_KEEPALIVE) ? TIMER_KEEP_ALIVE : TIMER_NONE;
 }
 
@@ -82,6 +86,9 @@ static uint64_t idle_end_ns(const struct socket *s)
 static uint64_t delay_ns(const struct socket *s)
 {
     const struct connection *c = s->tcp;
+    if (c->timer == TIMER_ACK) {
+        return ACK_DELAY_NS;
+    }
     if (c->timer == TIMER_END) {
         return END_NS;
     }
@@ -187,6 +194,8 @@ uint64_t tcp_ring(struct socket *s)
             probe_window(s);
         } else if (c->timer == TIMER_KEEP_ALIVE) {
             keep_alive(s);
+        } else if (c->timer == TIMER_ACK) {
+            tcp_emit(s, SIM_PACKET_ACK, (struct packet){.kind = PACKET_WINDOW});
         } else if (c->timer == TIMER_CORK) {
             c->pushed = c->written;
         } else {

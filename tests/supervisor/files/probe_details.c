@@ -42,6 +42,9 @@ static void permissions(void)
     TRY(mkfifo("p", 0600));
     TRY(open("p", O_WRONLY | O_NONBLOCK));
     TRY(chroot("."));
+    TRY(open("/dev/null", O_DIRECT));
+    TRY(open("/proc/self/stat", O_DIRECT));
+    TRY(fcntl(open("/proc", O_RDONLY), F_SETFL, O_DIRECT));
 }
 
 static void slashes(void)

@@ -22,6 +22,7 @@ static int serve(void)
 {
     const struct sockaddr_in6 any = {.sin6_family = AF_INET6, .sin6_port = htons(PORT)};
     const int file = socket(AF_INET6, SOCK_STREAM, 0);
+    (void)set(file, SOL_TCP, TCP_MAXSEG, getenv("SMALL") ? 500 : 0);
     end_if(bind(file, (const struct sockaddr *)&any, sizeof any) || listen(file, 1), -1);
     (void)dprintf(STDOUT_FILENO, "listens\n");
     return accept(file, NULL, NULL);

@@ -164,7 +164,56 @@ static void local_sockets(void)
     (void)SHOW(send(ends[0], "x", 1, MSG_NOSIGNAL));
 }
 
+/* As in a proxy's health check: the server never sees a client that resets at once. */
+static void late_handshakes(void)
+{
+    const int listener = bound(SOCK_STREAM);
+    (void)SHOW(listen(listener, 4));
+    for (int defers = 0; defers < 2; defers++) {
+        const int client = socket(AF_INET, SOCK_STREAM, 0);
+        (void)SHOW(set(client, SOL_TCP, defers ? TCP_DEFER_ACCEPT : TCP_QUICKACK, defers));
+        (void)setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0},
+                         sizeof(struct linger));
+        (void)SHOW(connect(client, ADDRESS) || close(client));
+        (void)SHOW(events_of(listener));
+    }
+    const int client = socket(AF_INET, SOCK_STREAM, 0);
+    (void)SHOW(set(client, SOL_TCP, TCP_QUICKACK, 0) || connect(client, ADDRESS));
+    (void)SHOW(poll(&(struct pollfd){listener, POLLIN, 0}, 1, 5000));
+}
+
+static void connecting_twice(void)
+{
+    const int client = socket(AF_INET, SOCK_STREAM, 0);
+    const int listener = bound(SOCK_STREAM);
+    const struct timeval patience = {.tv_usec = 10000};
+    (void)SHOW(listen(listener, 0) || connect(socket(AF_INET, SOCK_STREAM, 0), ADDRESS));
+    (void)SHOW(events_of(listener));
+    (void)SHOW(setsockopt(client, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience));
+    (void)SHOW(connect(client, ADDRESS));
+    (void)SHOW(connect(client, ADDRESS));
+}
+
+static void packet_sizes(void)
+{
+    for (int asker = 0; asker < 2; asker++) {
+        int ends[2] = {bound(SOCK_STREAM), socket(AF_INET, SOCK_STREAM, 0)};
+        int size_bytes = 0;
+        (void)SHOW(set(ends[asker], SOL_TCP, TCP_MAXSEG, 500));
+        (void)SHOW(listen(ends[0], 1) || connect(ends[1], ADDRESS));
+        ends[0] = accept(ends[0], NULL, NULL);
+        (void)getsockopt(ends[!asker], SOL_TCP, TCP_MAXSEG, &size_bytes, &(socklen_t){sizeof(int)});
+        (void)SHOW(size_bytes);
+    }
+    const int file = socket(AF_INET6, SOCK_DGRAM, 0);
+    (void)SHOW(set(file, SOL_IPV6, IPV6_MTU, 1279));
+    (void)SHOW(set(file, SOL_IPV6, IPV6_MTU, 1280));
+}
+
 static const struct probe probes[] = {{"connecting", connecting},
+                                      {"late_handshakes", late_handshakes},
+                                      {"connecting_twice", connecting_twice},
+                                      {"packet_sizes", packet_sizes},
                                       {"closing", closing},
                                       {"streaming", streaming},
                                       {"edges", edges},

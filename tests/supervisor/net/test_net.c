@@ -150,6 +150,17 @@ Test(net, a_long_stream_arrives_in_pieces_and_intact)
     }
 }
 
+Test(net, a_small_mtu_stops_a_stream_unless_the_receiver_asks_for_small_packets)
+{
+    PLAN_PEERS("checking_server", PROBE " flooding_client");
+    stage_link(&stage, ANY, ANY, SIM_LINK_MTU)->mtu_bytes = 1000;
+    rig_run(&stage, 1);
+    EXPECT_OUTPUT(0, "listens\n");
+    rig_commands[0] = "SMALL=1 " PROBE " checking_server";
+    rig_run(&stage, 1);
+    EXPECT_OUTPUT(0, "listens\n1000000 right, in pieces\n" ENDED);
+}
+
 Test(net, broadcasts_and_multicasts_reach_other_nodes)
 {
     PLAN_PEERS("group_receiver", PROBE " group_sender");
