@@ -508,6 +508,11 @@ uint64_t sim_world_now_ns(const struct sim_world *world)
     return world->now_ns;
 }
 
+uint64_t sim_world_next_ns(const struct sim_world *world)
+{
+    return sim_queue_next_ns(world->queue);
+}
+
 uint64_t sim_world_hash(const struct sim_world *world)
 {
     return world->trace.hash;

@@ -100,6 +100,7 @@ const struct sim_departure *sim_world_departures(const struct sim_world *world);
 bool sim_world_is_in_program(const struct sim_world *world);
 
 uint64_t sim_world_now_ns(const struct sim_world *world);
+uint64_t sim_world_next_ns(const struct sim_world *world); /* Of the next event, or SIM_NEVER. */
 uint64_t sim_world_hash(const struct sim_world *world);
 uint64_t sim_world_events(const struct sim_world *world); /* Records in the trace. */
 uint64_t sim_world_steps(const struct sim_world *world);  /* Pending events taken. */

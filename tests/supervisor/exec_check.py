@@ -70,6 +70,7 @@ def test_the_seed_decides_the_run():
 def test_options_and_mistakes():
     assert shell("nproc; id -u", "--cpus", "3", "--user", "root").stdout == "3\n0\n"
     assert "not ended after" in shell("sleep 9", "--for", "5s", code=124).stderr
+    assert "not ended after" in shell("sleep infinity", code=124).stderr
     assert "not found" in fallacy("exec", "--", "no-such-program", code=127).stderr
     assert "write -- before" in fallacy("exec", "ls", code=2).stderr
     assert "missing" in fallacy("exec", "--", code=2).stderr

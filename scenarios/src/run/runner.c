@@ -70,24 +70,18 @@ static enum sim_stop run_watched(const struct runner *runner, struct sim_world *
     return stop == SIM_STOP_PIECE ? SIM_STOP_TIME : stop;
 }
 
-/* Of virtual time. A piece grows while the world has no events. */
-#define SLOW_PIECE_NS_MIN (100 * SIM_US)
-#define SLOW_PIECE_NS_MAX (10 * SIM_MS)
+#define SLOW_PIECE_NS (100 * SIM_US) /* Of virtual time, from the next event on. */
 
 /* The same for runs with real processes, in which an event may take long. */
 static enum sim_stop run_slow(const struct runner *runner, struct sim_world *world,
                               uint64_t until_ns)
 {
     enum sim_stop stop = SIM_STOP_TIME;
-    uint64_t piece_ns = SLOW_PIECE_NS_MIN;
     for (uint64_t at_ns = sim_world_now_ns(world);
          stop == SIM_STOP_TIME && at_ns < until_ns && !is_cut(runner, world);) {
-        const uint64_t steps = sim_world_steps(world);
-        at_ns = until_ns - at_ns > piece_ns ? at_ns + piece_ns : until_ns;
+        at_ns = sim_add_sat(sim_world_next_ns(world), SLOW_PIECE_NS);
+        at_ns = at_ns < until_ns ? at_ns : until_ns;
         stop = sim_world_run(world, at_ns);
-        piece_ns = sim_world_steps(world) != steps    ? SLOW_PIECE_NS_MIN
-                   : 2 * piece_ns < SLOW_PIECE_NS_MAX ? 2 * piece_ns
-                                                      : SLOW_PIECE_NS_MAX;
     }
     return stop;
 }
