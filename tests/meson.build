@@ -237,7 +237,7 @@ if not get_option('core_only')
     suite: ['medium', 'plain'], priority: 1, env: tests_env)
   # These need no release that Go must build. tests/servers/fetch names the same three bugs.
   sample = ['bug_etcd_14370', 'bug_redis_11004', 'bug_zookeeper_2332', 'every_bug', 'etcd_swarm', 'redis_loses',
-            'zookeeper_elects', 'kafka_elects', 'nats_is']
+            'zookeeper_elects', 'kafka_elects', 'nats_is', 'members_change']
   test('servers_long', python, args: servers + ['--long'] + sample, protocol: 'tap',
     timeout: 900, suite: 'long', priority: 2, env: tests_env)
   test('servers_release', python, args: servers + ['--long'], protocol: 'tap', timeout: 1800,
@@ -247,6 +247,8 @@ if not get_option('core_only')
       test('own_hunts_' + prefix, python, args: [files('services/hunt_check.py'), prefix + '_'],
         protocol: 'tap', timeout: 600, suite: suite, priority: 1, env: tests_env)
     endforeach
+    test('products', python, args: files('servers/products_check.py'), protocol: 'tap', timeout: 600,
+      suite: 'medium', priority: 1, env: tests_env)
     foreach prefix, suite : {'test': 'medium', 'runner': 'long', 'release': 'release'}
       test('own_services_' + prefix, python, args: [files('services/services_check.py'), prefix + '_'],
         protocol: 'tap', timeout: 600, suite: suite, priority: 1, env: tests_env)

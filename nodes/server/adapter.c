@@ -35,6 +35,9 @@ static void tell(struct server *server, struct sim_env *env, uint32_t client, cJ
 
 void server_greet_adapter(struct server *server, struct sim_env *env)
 {
+    for (struct server_request *request = server->requests; request; request = request->next) {
+        request->id = UINT64_MAX; /* The adapter before an upgrade had it. */
+    }
     tell(server, env, 0, topology_init(env, 1));
 }
 

@@ -9,7 +9,7 @@ struct server_extension {
     const char *name;
     const struct sim_operation_type *operations; /* Functions from SIM_FUNCTION_OWN on. */
     uint32_t operation_count;
-    const struct sim_check_kind *checks; /* They follow the checks of the kind. */
+    const struct sim_check_kind *checks; /* They follow starts_again. */
     uint32_t check_count;
     /* The body of the request for one of `operations`, and the result in the body of its reply.
      * The kind handles replies of the type "error". */
@@ -22,9 +22,11 @@ enum server_news {
     SERVER_BOOTED,       /* `again` tells a restart from the first boot. */
     SERVER_STARTED,      /* It has recovered its data and works. */
     SERVER_START_FAILED, /* It ended before that, after a restart; `text` says how. */
-    SERVER_HANGS,   /* It is alone, and has not started for SERVER_PATIENCE_NS after a restart. */
-    SERVER_REQUEST, /* The adapter is about to get a message with this `body`. */
-    SERVER_MESSAGE, /* The adapter wrote a message with this `body`, a reply or not. */
+    SERVER_HANGS,     /* It is alone, and has not started for SERVER_PATIENCE_NS after a restart. */
+    SERVER_REQUEST,   /* The adapter is about to get a message with this `body`. */
+    SERVER_MESSAGE,   /* The adapter wrote a message with this `body`, a reply or not. */
+    SERVER_LINE,      /* The server, or a service, has logged this `line`. */
+    SERVER_OPERATION, /* One of the product's named commands begins. */
 };
 
 /* What the checks of a product receive in `observed`; borrowed for the call. */
@@ -33,6 +35,7 @@ struct server_observation {
     bool again;
     const char *text;
     const cJSON *body;
+    const struct log_line *line;
 };
 
 extern const struct server_extension etcd_extension;

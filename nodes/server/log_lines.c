@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "nodes/server/server.h"
+#include "sim/base/text.h"
 
 /* A dying server writes many lines, and the first fatal one names the cause. */
 #define BURST_NS (100 * SIM_MS)
@@ -25,7 +26,7 @@ const char *server_telling_line(const struct server *server, const struct sim_en
 }
 
 /* `term` is the text of the pattern's first group, or NULL. */
-static void apply(struct server *server, struct sim_env *env, const struct server_rule *rule,
+static void apply(struct server *server, struct sim_env *env, const struct log_rule *rule,
                   const char *term)
 {
     if (rule->term && term) { /* Before the role, so that a new leader has its term. */
@@ -34,17 +35,22 @@ static void apply(struct server *server, struct sim_env *env, const struct serve
     }
     if (rule->role >= 0) {
         sim_publish(env, SERVER_FACT_ROLE, rule->role);
+        server->leads = rule->role == sim_name_index(SERVER_ROLES, "leader");
     }
     if (rule->controller >= 0) {
         sim_publish(env, SERVER_FACT_CONTROLLER, rule->controller);
     }
     server->hit_bug = server->hit_bug || rule->bug;
-    if (rule->started) {
+    server->is_removed |= rule->removed;
+    if (rule->allow) {
+        server->allowed_ns = sim_monotonic_ns(env) + LOG_EXCUSE_NS;
+    }
+    if (rule->started || rule->removed) {
         server_note_started(server, env);
     }
 }
 
-void server_log_line(struct server *server, struct sim_env *env, const char *line)
+void server_log_line(struct server *server, struct sim_env *env, const char *line, bool is_error)
 {
     const struct server_product *product = server->product;
     const struct server_description *description = &product->description;
@@ -53,15 +59,9 @@ void server_log_line(struct server *server, struct sim_env *env, const char *lin
                           regexec(&product->log_prefix, line, 1, groups, 0) == 0 &&
                           groups[0].rm_so == 0;
     const char *words = line + (prefixed ? groups[0].rm_eo : 0);
-    uint32_t matched = 0;
-    bool shown = false;
-    for (uint32_t i = 0; i < description->rule_count; i++) {
-        if (regexec(&product->patterns[i], line, 0, NULL, 0) == 0) {
-            matched |= UINT32_C(1) << i;
-            shown = shown || description->rules[i].show;
-        }
-    }
-    if (shown) {
+    const struct log_rules *rules = &description->rules;
+    const struct log_match match = log_rules_match(rules, line);
+    if (match.is_shown) {
         sim_narrate(env, words);
     } else {
         sim_log(env, "%s", line);
@@ -69,13 +69,14 @@ void server_log_line(struct server *server, struct sim_env *env, const char *lin
     if (words[0] && words[0] != ' ' && words[0] != '\t') { /* Stack traces are indented. */
         (void)snprintf(server->last_line, sizeof server->last_line, "%s", words);
     }
-    for (uint32_t i = 0; i < description->rule_count; i++) {
-        const struct server_rule *rule = &description->rules[i];
+    log_judge(&server->watch, env, &(struct log_line){rules, line, match, is_error});
+    for (uint32_t i = 0; i < rules->count; i++) {
+        const struct log_rule *rule = &rules->list[i];
         char term[24] = "";
-        if (!(matched >> i & 1)) {
+        if (!(match.rules >> i & 1)) {
             continue;
         }
-        if (rule->term && regexec(&product->patterns[i], line, 2, groups, 0) == 0 &&
+        if (rule->term && regexec(&rules->patterns[i], line, 2, groups, 0) == 0 &&
             groups[1].rm_so >= 0) {
             (void)snprintf(term, sizeof term, "%.*s", (int)(groups[1].rm_eo - groups[1].rm_so),
                            line + groups[1].rm_so);

@@ -207,7 +207,8 @@ void server_kept_ended(void *state, struct sim_checker *checker, const struct si
     struct kept *kept = state;
     struct sim_part part;
     for (uint32_t i = 0; sim_operation_part(&row->operation, i, &part); i++) {
-        if (row->outcome != SIM_OUTCOME_FAIL && reader_of(part.function) != SIM_NOBODY) {
+        if (row->outcome != SIM_OUTCOME_FAIL && reader_of(part.function) != SIM_NOBODY &&
+            part.key != SERVER_PROBE_KEY) {
             note_write(kept, checker, row, &part);
         }
     }

@@ -81,6 +81,7 @@ static const char *put_value(const struct expansion *e, enum placeholder which, 
 {
     const struct server_description *description = &e->product->description;
     const uint32_t count = sim_group_size(e->env);
+    const bool is_second = e->product->setting == SERVER_UPGRADE;
     switch (which) {
     case NAME:
         return sim_node_name(e->env, sim_group_member(e->env, place));
@@ -101,11 +102,13 @@ static const char *put_value(const struct expansion *e, enum placeholder which, 
     case DATA:
         return SERVER_DATA_PATH;
     case RELEASE:
-        return SERVER_RELEASE_PATH;
+        return is_second ? SERVER_UPGRADE_PATH : SERVER_RELEASE_PATH;
     case PRODUCT:
         return SERVER_PRODUCT_PATH;
     case BINARY:
-        return e->product->binary ? SERVER_BINARY_PATH : description->binary;
+        return !e->product->binary ? description->binary
+               : is_second         ? SERVER_UPGRADE_PATH
+                                   : SERVER_BINARY_PATH;
     case ARGUMENTS:
         return sim_setting_text(e->env, SERVER_ARGUMENTS);
     case CONFIGURATION:

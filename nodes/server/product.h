@@ -5,13 +5,13 @@
 #ifndef NODES_SERVER_PRODUCT_H
 #define NODES_SERVER_PRODUCT_H
 
-#include <cjson/cJSON.h>
-#include <regex.h>
+#include "nodes/server/rules.h"
 
-#include "sim/plan/product.h"
-
-#define SERVER_RULES_MAX 32
 #define SERVER_CHECKS_MAX 32
+#define SERVER_OPERATIONS_MAX 50
+
+enum server_command { SERVER_DO_TERMINATE, SERVER_DO_UPGRADE, SERVER_FIRST_OPERATION };
+#define SERVER_COMMANDS ((const char *const[]){"terminate", "upgrade", NULL})
 
 /* The settings of the kind. */
 enum server_setting {
@@ -28,23 +28,13 @@ enum server_setting {
     SERVER_OPEN_FOLDERS,
     SERVER_KILL_TIME,
     SERVER_USER,
+    SERVER_UPGRADE,
+    SERVER_LOG,
     SERVER_SETTING_COUNT
 };
 
 /* The values of the fact "role"; NULL-terminated. */
 #define SERVER_ROLES ((const char *const[]){"starting", "follower", "candidate", "leader", NULL})
-
-/* The meaning of the log lines that match a pattern. */
-struct server_rule {
-    const char *match; /* A POSIX extended regular expression. */
-    int role;          /* The value of the fact "role"; -1: no change. */
-    int controller;    /* 0 or 1; -1: no change. */
-    bool term;         /* The first group of the pattern is the term. */
-    bool started;      /* The server has recovered its data and works. */
-    bool fatal;        /* The line may explain an exit. */
-    bool bug;          /* The server has hit a bug, so a disk error does not excuse its exit. */
-    bool show;         /* The story shows the line. */
-};
 
 /* The contents of a product.json; product.schema.json describes its keys. Absent texts are "". */
 struct server_description {
@@ -59,15 +49,16 @@ struct server_description {
     const char *joins;
     const char *log_prefix;
     const char *extension;
-    const cJSON *files;       /* An object of texts; may be NULL, like the next two. */
+    const cJSON *files;       /* An object of texts; may be NULL, like the next three. */
     const cJSON *environment; /* An object of texts. */
+    const cJSON *operations;  /* An object of texts. */
     const cJSON *sources;     /* An array, for products/get.py. */
     uint32_t port;            /* 0: any. */
     uint32_t objects;         /* A bit for each enum sim_object. */
     uint64_t settle_ns;
-    const char *checks[SERVER_CHECKS_MAX + 1];
-    struct server_rule rules[SERVER_RULES_MAX];
-    uint32_t rule_count;
+    const char *checks[SERVER_CHECKS_MAX + LOG_CLAIM_COUNT + 2]; /* With the implied ones. */
+    bool catches_up;                                             /* That check may be implied. */
+    struct log_rules rules;
 };
 
 struct server_product {
@@ -76,7 +67,8 @@ struct server_product {
     struct sim_check_kind checks[SERVER_CHECKS_MAX];
     const struct server_extension *extension; /* NULL: none. */
     struct server_description description;
-    regex_t patterns[SERVER_RULES_MAX];
+    const char *commands[SERVER_FIRST_OPERATION + SERVER_OPERATIONS_MAX + 1];
+    struct sim_goal goals[SIM_GOALS_MAX];
     regex_t log_prefix;
     /* Real paths. */
     char *folder;    /* Of the description; without one, of the scenario. */
@@ -91,6 +83,7 @@ struct server_product {
     struct server_product *upgrade;
     enum server_setting setting;
     char *value;
+    const struct server_product *second; /* That of the setting "upgrade", also in the list. */
 };
 
 extern const struct sim_node_kind server_kind;

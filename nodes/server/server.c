@@ -6,58 +6,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "nodes/base/settings.h"
 #include "sim/base/verdict.h"
 #include "sim/host/calls.h"
 #include "sim/process.h"
 #include "sim/world/program.h"
+#include "sim/world/tests.h"
 
-#define LISTEN_NS (30 * SIM_S) /* The server must listen by then, and the adapter must answer. */
-#define EXCUSE_NS (2 * SIM_S)  /* A server may exit this long after a disk error. */
+#define LISTEN_NS (30 * SIM_S)  /* The server must listen by then, and the adapter must answer. */
+#define STOP_NS (10 * SIM_S)    /* An upgrade kills a server that has not stopped by then. */
+#define DYING_NS (500 * SIM_MS) /* An exit this soon after a panic is judged in its place. */
 #define ENVIRONMENT_MAX 64
 #define TERMINATE 15 /* SIGTERM; <signal.h> declares functions that nodes must not use. */
-
-#define TEXT .type = SIM_SETTING_TEXT, .standard = {-1, -1}, .minimum = -1
-static const struct sim_setting settings[SERVER_SETTING_COUNT] = {
-    [SERVER_PRODUCT] = {"product", TEXT, .starts = true,
-                        .summary = "etcd, zookeeper, redis, kafka, or the path of a product.json"},
-    [SERVER_VERSION] = {"version", TEXT,
-                        .summary = "the release, as fetched by `fallacy servers get`; by default "
-                                   "Debian's, and 4.1 of Kafka"},
-    [SERVER_BINARY] = {"binary", TEXT, .starts = true,
-                       .summary = "the path of your own build, in place of a release: a program, "
-                                  "or a folder of jars"},
-    [SERVER_ARGUMENTS] = {"arguments", TEXT,
-                          .summary = "more arguments for the server, or for its JVM"},
-    [SERVER_CONFIGURATION] = {"configuration", TEXT,
-                              .summary = "more lines for the server's configuration file"},
-    [SERVER_COMMAND] = {"command", TEXT, .starts = true,
-                        .summary = "the command that starts the server, in place of the product's"},
-    [SERVER_ADAPTER] = {"adapter", TEXT, .starts = true,
-                        .summary =
-                            "the command that starts the adapter, in place of the product's"},
-    [SERVER_ADAPTER_ARGUMENTS] = {"adapter_arguments", TEXT,
-                                  .summary = "more arguments for the adapter, such as acks=1"},
-    [SERVER_CPUS] = NODE_COUNT("cpus", 1, 1, 64, "the number of cpus that the server sees"),
-    [SERVER_MEMORY] = NODE_SIZE("memory", INT64_C(2) << 30, INT64_C(16) << 20, INT64_C(1) << 40,
-                                "the limit for the memory of a node's programs, and again for "
-                                "their files"),
-    [SERVER_OPEN_FOLDERS] = {"open_folders", TEXT,
-                             .summary = "real folders that the server may write to, separated by "
-                                        "colons"},
-    [SERVER_USER] = {"user", TEXT,
-                     .summary = "the user that the server starts as: root, another name, or "
-                                "uid[:gid]; 1000 unless given"},
-    [SERVER_KILL_TIME] = {"kill_time", SIM_SETTING_DURATION_RANGE, .maximum = 3600 * SIM_S,
-                          .summary = "the time from a kill until Linux has freed the memory and "
-                                     "closes the connections"},
-};
-
-static const struct sim_fact facts[] = {
-    [SERVER_FACT_ROLE] = {"role", SERVER_ROLES},
-    [SERVER_FACT_TERM] = {"term", NULL},
-    [SERVER_FACT_CONTROLLER] = {"controller", (const char *const[]){"no", "yes", NULL}},
-};
 
 uint32_t server_place(const struct sim_env *env)
 {
@@ -80,6 +39,11 @@ void server_give_up(struct server *server, struct sim_env *env, const char *form
 
 /* ---- Starting ------------------------------------------------------------------------------- */
 
+static const struct server_product *second_of(const struct sim_env *env)
+{
+    return server_product_of(sim_own_kind(env))->second;
+}
+
 static void install(struct server *server, const struct sim_env *env)
 {
     const struct server_product *product = server->product;
@@ -92,6 +56,11 @@ static void install(struct server *server, const struct sim_env *env)
             machine_mount(server->machine, mounts[i][0], mounts[i][1]);
         }
     }
+    const struct server_product *second = second_of(env);
+    if (second) {
+        machine_mount(server->machine, SERVER_UPGRADE_PATH,
+                      second->binary ? second->binary : second->release);
+    }
     const cJSON *file;
     cJSON_ArrayForEach(file, product->description.files)
     {
@@ -103,8 +72,7 @@ static void install(struct server *server, const struct sim_env *env)
     }
 }
 
-/* Nothing comes from the user's environment. The description's `variables` replace these. */
-static uint32_t start_program(struct server *server, const struct sim_env *env, const char *command,
+uint32_t server_start_program(struct server *server, const struct sim_env *env, const char *command,
                               const cJSON *variables)
 {
     static const char *const fixed[][2] = {
@@ -150,7 +118,9 @@ static void await_start(struct server *server, struct sim_env *env)
 {
     const uint64_t due_ns = sim_progress_due_ns(env);
     const uint64_t left_ns = due_ns - due_ns / 100;
-    if (sim_boots(env) == 1) {
+    if (server->upgrading) {
+        sim_timer_set(env, server->timer, STOP_NS);
+    } else if (!server->again) {
         server->run_is_short = left_ns < LISTEN_NS;
         sim_timer_set(env, server->timer, server->run_is_short ? left_ns : LISTEN_NS);
     } else if (!server->started && sim_group_size(env) == 1) { /* It waits for no other node. */
@@ -158,42 +128,82 @@ static void await_start(struct server *server, struct sim_env *env)
     }
 }
 
+static void start(struct server *server, struct sim_env *env)
+{
+    const struct server_description *description = &server->product->description;
+    sim_observe(env, SIM_NOBODY,
+                &(struct server_observation){SERVER_BOOTED, .again = server->again});
+    memset(server->operations, 0xff, sizeof server->operations);
+    server->program = server_start_program(
+        server, env, given_or(env, SERVER_COMMAND, description->command), description->environment);
+    const char *adapter = given_or(env, SERVER_ADAPTER, description->adapter);
+    server->adapter = adapter[0] ? server_start_program(server, env, adapter, NULL) : SIM_NOBODY;
+    if (adapter[0]) {
+        server_greet_adapter(server, env);
+    }
+    await_start(server, env);
+    machine_run(server->machine);
+}
+
 static void boot(struct server *server, struct sim_env *env)
 {
     server->product = server_product_of(sim_own_kind(env));
-    if (!server->product) {
+    server->history = sim_lasting(env, sizeof *server->history);
+    server->again = sim_boots(env) > 1;
+    if (!server->product || !server->history) {
         server_give_up(server, env, "is a real server, which a compiled plan cannot start");
         return;
     }
     for (const struct server_product *p = server->product->upgrade; p; p = p->upgrade) {
-        server->product =
-            strcmp(sim_setting_text(env, p->setting), p->value) == 0 ? p : server->product;
+        server->product = (p->value ? strcmp(sim_setting_text(env, p->setting), p->value) == 0
+                                    : server->history->is_upgraded)
+                              ? p
+                              : server->product;
     }
-    const struct server_description *description = &server->product->description;
     const struct machine_options options = {
         .cpus = (uint32_t)sim_setting(env, SERVER_CPUS),
         .memory_bytes = (uint64_t)sim_setting(env, SERVER_MEMORY),
         .user = given_or(env, SERVER_USER, NULL),
         .open_folders = given_or(env, SERVER_OPEN_FOLDERS, NULL),
     };
-    sim_observe(env, SIM_NOBODY,
-                &(struct server_observation){SERVER_BOOTED, .again = sim_boots(env) > 1});
     const struct sim_value kill = sim_setting_range(env, SERVER_KILL_TIME);
     if (kill.high > 0) {
         sim_set_close_delay(env, sim_random_between(env, (uint64_t)kill.low, (uint64_t)kill.high));
     }
     server->machine = machine_boot(env, &options);
     install(server, env);
-    server->program = start_program(
-        server, env, given_or(env, SERVER_COMMAND, description->command), description->environment);
-    const char *adapter = given_or(env, SERVER_ADAPTER, description->adapter);
-    server->adapter = adapter[0] ? start_program(server, env, adapter, NULL) : SIM_NOBODY;
-    if (adapter[0]) {
-        server_greet_adapter(server, env);
-    }
     server->timer = sim_timers(env, 1);
-    await_start(server, env);
-    machine_run(server->machine);
+    server->panic_timer = sim_timers(env, 1);
+    start(server, env);
+}
+
+static void kill_program(struct server *server, uint32_t program)
+{
+    if (program != SIM_NOBODY) {
+        machine_kill(server->machine, program);
+    }
+}
+
+/* The machine stays up, and all programs start anew. */
+static void start_second_version(struct server *server, struct sim_env *env)
+{
+    kill_program(server, server->program);
+    kill_program(server, server->adapter);
+    for (uint32_t i = 0; i < SERVER_OPERATIONS_MAX; i++) {
+        kill_program(server, server->operations[i]);
+    }
+    *server = (struct server){.product = second_of(env),
+                              .machine = server->machine,
+                              .timer = server->timer,
+                              .panic_timer = server->panic_timer,
+                              .history = server->history,
+                              .requests = server->requests,
+                              .again = true};
+    sim_timer_cancel(env, server->timer);
+    sim_publish(env, SERVER_FACT_ROLE, 0);
+    sim_publish(env, SERVER_FACT_CONTROLLER, 0);
+    sim_narrate(env, "the second version starts");
+    start(server, env);
 }
 
 void server_note_started(struct server *server, struct sim_env *env)
@@ -211,8 +221,8 @@ static void note_listening(struct server *server, struct sim_env *env, uint32_t 
         return;
     }
     server->listens = true;
-    for (uint32_t i = 0; i < description->rule_count; i++) {
-        if (description->rules[i].started) {
+    for (uint32_t i = 0; i < description->rules.count; i++) {
+        if (description->rules.list[i].started) {
             return;
         }
     }
@@ -256,24 +266,45 @@ static void note_disk_errors(struct server *server, const struct sim_env *env, u
 {
     const uint64_t now_ns = sim_monotonic_ns(env);
     if (machine_disk_failed(server->machine)) {
-        server->excused_ns = now_ns + EXCUSE_NS;
-    } else if ((kind == SIM_EVENT_RESUME || kind == SIM_EVENT_SYNCED) &&
-               server->event_ns < server->excused_ns) {
-        server->excused_ns += now_ns - server->event_ns;
+        server->excused_ns = now_ns + LOG_EXCUSE_NS;
+    } else if (kind == SIM_EVENT_RESUME || kind == SIM_EVENT_SYNCED) {
+        const uint64_t waited_ns = now_ns - server->event_ns;
+        server->excused_ns += server->event_ns < server->excused_ns ? waited_ns : 0;
+        server->allowed_ns += server->event_ns < server->allowed_ns ? waited_ns : 0;
     }
     server->event_ns = now_ns;
+}
+
+static bool disk_excuses(const struct server *server, const struct sim_env *env)
+{
+    return sim_monotonic_ns(env) < server->excused_ns && !server->hit_bug;
+}
+
+/* A server that lives on after a panic has lost a thread or a worker. */
+static void watch_panic(struct server *server, struct sim_env *env)
+{
+    if (!server->watch.panic[0] || server->awaits_exit) {
+        return;
+    }
+    if (server->terminating || server->is_removed || disk_excuses(server, env) ||
+        !sim_is_checked(env, "crash_free")) {
+        server->watch.panic[0] = '\0';
+    } else if (server->started) {
+        server->awaits_exit = true;
+        sim_timer_set(env, server->panic_timer, DYING_NS);
+    }
 }
 
 static void server_ended(struct server *server, struct sim_env *env, const char *how, int status)
 {
     const char *line = server->terminating ? "" : server_telling_line(server, env);
-    const bool excused =
-        !machine_is_trap(status) &&
-        (server->terminating || (sim_monotonic_ns(env) < server->excused_ns && !server->hit_bug));
+    const bool is_expected =
+        server->terminating || server->is_removed || sim_monotonic_ns(env) < server->allowed_ns;
+    const bool excused = !machine_is_trap(status) && (is_expected || disk_excuses(server, env));
     char text[sizeof server->crash];
     (void)snprintf(text, sizeof text, "the server %s%s%s", how, colon_before(line), line);
     server->over = true;
-    if (!excused && !server->started && sim_boots(env) == 1 && !server->listens) {
+    if (!excused && !server->started && !server->again && !server->listens) {
         server_give_up(server, env, "has a server that %s before it listened%s%s", how,
                        colon_before(line), line);
         return;
@@ -282,10 +313,14 @@ static void server_ended(struct server *server, struct sim_env *env, const char 
     if (!excused) {
         machine_note_last_lines(server->machine, server->program);
     }
-    if (excused && !server->terminating) {
+    if (excused && server->upgrading) {
+        start_second_version(server, env);
+        return;
+    }
+    if (excused && !is_expected) {
         sim_note(env,
                  "A server's exit did not count as a crash, because it followed a disk error.");
-    } else if (!excused && !server->started && sim_boots(env) > 1 &&
+    } else if (!excused && !server->started && server->again &&
                sim_is_checked(env, "starts_again")) {
         sim_observe(env, SIM_NOBODY,
                     &(struct server_observation){SERVER_START_FAILED, .text = text});
@@ -321,19 +356,54 @@ static void take_notice(struct server *server, struct sim_env *env,
                        notice->text);
     } else if (of_adapter) {
         take_adapter_notice(server, env, notice);
+    } else if (notice->program != server->program) {
+        server_operation_notice(server, env, notice);
     } else if (notice->kind == MACHINE_REPORT) {
-        (void)snprintf(server->crash, sizeof server->crash, "the server has a report of %s",
-                       notice->text);
+        if (!log_rules_allow(&server->product->description.rules, notice->text)) {
+            (void)snprintf(server->crash, sizeof server->crash, "the server has a report of %s",
+                           notice->text);
+        }
     } else if (notice->kind == MACHINE_LISTENS) {
         note_listening(server, env, (uint32_t)notice->status);
     } else if (notice->kind == MACHINE_ENDED) {
         server_ended(server, env, notice->text, notice->status);
     } else {
-        server_log_line(server, env, notice->text);
+        server_log_line(server, env, notice->text, notice->kind == MACHINE_LOG);
     }
 }
 
-static void server_event(void *state, struct sim_env *env, const struct sim_event *event)
+static bool obey(struct server *server, struct sim_env *env, const struct sim_event *event)
+{
+    if (event->command >= SERVER_FIRST_OPERATION) {
+        return server_operate(server, env, event);
+    }
+    const bool upgrades = event->command == SERVER_DO_UPGRADE;
+    if (upgrades && (!second_of(env) || server->history->is_upgraded || server->terminating)) {
+        return false;
+    }
+    server->terminating = true;
+    server->upgrading = upgrades;
+    if (upgrades) {
+        server->history->is_upgraded = true;
+        await_start(server, env);
+    }
+    machine_signal(server->machine, server->program, TERMINATE);
+    return true;
+}
+
+static void on_timer(struct server *server, struct sim_env *env, uint32_t timer)
+{
+    if (timer == server->timer && server->upgrading) {
+        start_second_version(server, env);
+    } else if (timer == server->timer) {
+        (server->again ? check_restart : check_start)(server, env);
+    } else if (server->awaits_exit) {
+        (void)snprintf(server->crash, sizeof server->crash, "the server has an uncaught error: %s",
+                       server->watch.panic);
+    }
+}
+
+void server_event(void *state, struct sim_env *env, const struct sim_event *event)
 {
     struct server *server = state;
     if (server->over) {
@@ -345,14 +415,16 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
         server_ask(server, env, event->operation);
         machine_run(server->machine);
     } else if (event->kind == SIM_EVENT_COMMAND) {
-        server->terminating = true;
-        machine_signal(server->machine, server->program, TERMINATE);
+        if (!obey(server, env, event)) {
+            sim_refuse_command(env);
+        }
         machine_run(server->machine);
-    } else if (event->kind == SIM_EVENT_TIMER && event->timer == server->timer) {
-        (sim_boots(env) == 1 ? check_start : check_restart)(server, env);
+    } else if (event->kind == SIM_EVENT_TIMER &&
+               (event->timer == server->timer || event->timer == server->panic_timer)) {
+        on_timer(server, env, event->timer);
     } else if (machine_event(server->machine, event) &&
                (event->kind == SIM_EVENT_RESUME ||
-                (event->kind == SIM_EVENT_SYNCED && sim_boots(env) > 1))) {
+                (event->kind == SIM_EVENT_SYNCED && server->again))) {
         await_start(server, env); /* A pause does not count, nor does a slow disk at a restart. */
     }
     if (server->machine) {
@@ -364,57 +436,14 @@ static void server_event(void *state, struct sim_env *env, const struct sim_even
     }
     if (server->crash[0]) {
         sim_fail(env, "%s", server->crash);
+    } else if (!server->over) {
+        watch_panic(server, env);
     }
 }
 
-static void server_stopped(void *state)
+void server_stopped(void *state)
 {
     struct server *server = state;
     machine_stop(server->machine);
     server->machine = NULL;
 }
-
-/* ---- The kind ------------------------------------------------------------------------------- */
-
-static const struct sim_check_kind checks[] = {
-    {.name = "no_lost_writes",
-     .summary = "After healing, a read of each key finds every acknowledged write, or a later one.",
-     .retires_keys = true,
-     .state_bytes = SERVER_KEPT_BYTES,
-     .observed = server_kept_observed,
-     .ended = server_kept_ended,
-     .asks = server_kept_asks,
-     .finish = server_kept_finish,
-     .figures = &server_lost_figure,
-     .figure_count = 1},
-    {.name = "starts_again",
-     .summary = "After a restart, a server recovers its data and works again.",
-     .quotes = true,
-     .observed = server_starts_observed,
-     .asks = server_starts_asks,
-     .finish = server_starts_finish},
-};
-
-static const struct sim_product no_product = {"", "", (const char *const[]){NULL}, 0};
-
-const struct sim_node_kind server_kind = {
-    .name = "server",
-    .summary = "An unmodified server, such as etcd, ZooKeeper, Redis or Kafka, in virtual time.",
-    .state_bytes = sizeof(struct server),
-    .event = server_event,
-    .stopped = server_stopped,
-    .settings = settings,
-    .setting_count = SERVER_SETTING_COUNT,
-    .facts = facts,
-    .fact_count = sizeof facts / sizeof *facts,
-    .commands = (const char *const[]){"terminate", NULL},
-    .command_summaries = (const char *const[]){"Sends SIGTERM, so that the server stops in order."},
-    .streams = true,
-    .protocols = (const struct sim_protocol *const[]){&machine_protocol, NULL},
-    .replies = (const char *const[]){NULL},
-    .objects = UINT32_C(1) << SIM_OBJECT_REGISTER | UINT32_C(1) << SIM_OBJECT_LIST |
-               UINT32_C(1) << SIM_OBJECT_LOG,
-    .checks = checks,
-    .check_count = sizeof checks / sizeof *checks,
-    .product = &no_product,
-};

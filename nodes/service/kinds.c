@@ -35,6 +35,8 @@ static const struct sim_setting service_settings[] = {
     NODE_TEXT("operations", "named commands, which the fault \"command\" runs on the node; "
                             "$FALLACY_PEER names its argument"),
     NODE_TEXT("upgrade", "the second version: an object with command and environment"),
+    NODE_TEXT("log", "an array of rules for log lines, as in a product.json: match, with never, "
+                     "sometimes, agree, allow or show"),
 };
 
 static const struct sim_setting test_settings[] = {
@@ -64,8 +66,10 @@ static const struct sim_check_kind tests_pass = {
     .quotes = true,
     .observed = verdict_observed};
 
+static const struct sim_check_kind log_checks[] = {LOG_CHECKS};
+
 static const char *const none[] = {NULL};
-static const char *const timers[] = {"look", "limit", "health", NULL};
+static const char *const timers[] = {"look", "limit", "health", "panic", NULL};
 static const struct sim_protocol *const protocols[] = {&machine_protocol, NULL};
 
 #define COMMON_MEMBERS                                                                             \
@@ -81,6 +85,8 @@ const struct sim_node_kind service_kind = {
     .settings = service_settings,
     .setting_count = sizeof service_settings / sizeof *service_settings,
     .facts = &state,
+    .checks = log_checks,
+    .check_count = LOG_CLAIM_COUNT,
     .commands = NODE_NAMES("terminate", "upgrade"),
     .command_summaries = NODE_NAMES("Stops the service in order, until a restart.",
                                     "Stops the service in order, and starts its second version."),

@@ -10,7 +10,8 @@
 #define BACK_OFF_NS_MAX (60 * SIM_S)
 #define LASTING_RUN_NS (10 * SIM_S)
 #define SET_UP_RESTARTS_MAX 10
-#define ABORT 6 /* SIGABRT */
+#define DYING_NS (10 * SIM_MS) /* An exit this soon after a panic is judged in its place. */
+#define ABORT 6                /* SIGABRT */
 
 void service_set_state(struct service_node *node, enum service_state state)
 {
@@ -35,6 +36,9 @@ static void start(struct service_node *node)
     node->program = container_start(c, c->service->versions[c->history->is_upgraded].command, NULL);
     node->started_ns = sim_monotonic_ns(c->env);
     node->last_line[0] = '\0';
+    node->watch = (struct log_watch){0};
+    node->disk_failed = false;
+    node->allowed_ns = 0;
     service_set_state(node, STATE_STARTING);
     health_begin(node);
 }
@@ -104,17 +108,42 @@ static bool cannot_start(const struct service_node *node, const struct machine_n
            (!node->will_restart || node->restarts >= SET_UP_RESTARTS_MAX);
 }
 
+static bool is_excused(const struct service_node *node)
+{
+    return node->state == STATE_STOPPING || node->disk_failed;
+}
+
+/* During the set-up, many services fail and restart until those that they need are up. */
 static bool has_crashed(const struct service_node *node, int status)
 {
-    const bool is_excused = node->state == STATE_STOPPING || node->disk_failed;
-    return machine_is_trap(status) || (!is_excused && (machine_signal_of(status) == ABORT ||
-                                                       (status != 0 && !node->will_restart)));
+    const bool is_allowed = sim_monotonic_ns(node->c.env) < node->allowed_ns;
+    const bool has_panicked =
+        node->watch.panic[0] || (status != 0 && node->watch.readers[1].may_be_dying);
+    const bool has_failed = machine_signal_of(status) == ABORT ||
+                            (status != 0 && !node->will_restart) ||
+                            (has_panicked && !peers_are_setting_up(&node->c));
+    return machine_is_trap(status) || (has_failed && !is_excused(node) && !is_allowed);
+}
+
+/* The service has lost a thread or a worker, and lives on. */
+static void judge_panic(struct service_node *node)
+{
+    node->disk_failed |= machine_disk_failed(node->c.machine);
+    if (is_excused(node) || !sim_is_checked(node->c.env, "crash_free")) {
+        node->watch.panic[0] = '\0';
+    } else if (peers_are_setting_up(&node->c)) {
+        sim_timer_set(node->c.env, TIMER_PANIC, DYING_NS);
+    } else {
+        sim_fail(node->c.env, "the service has an uncaught error: %s", node->watch.panic);
+    }
 }
 
 static void judge_exit(struct service_node *node, const struct machine_notice *end)
 {
     struct container *c = &node->c;
-    const char *line = node->state == STATE_STOPPING ? "" : node->last_line;
+    const char *line = node->state == STATE_STOPPING ? ""
+                       : node->watch.panic[0]        ? node->watch.panic
+                                                     : node->last_line;
     const char *lacked = machine_lacked(c->machine);
     char how[SIM_DETAIL_MAX] = "";
     SIM_APPEND(how, "%s%s%s", end->text, *line ? ": " : "", line);
@@ -134,13 +163,14 @@ static void ended(struct service_node *node, const struct machine_notice *end)
 {
     struct container *c = &node->c;
     const bool was_asked = node->state == STATE_STOPPING;
-    node->disk_failed = machine_disk_failed(c->machine);
+    node->disk_failed |= machine_disk_failed(c->machine);
     node->will_restart = was_asked ? node->will_restart : policy_covers(node, end->status);
     c->history->has_completed = end->status == 0 && !was_asked;
     judge_exit(node, end);
     release_all(node);
     service_set_state(node, STATE_EXITED);
     sim_timer_cancel(c->env, TIMER_LIMIT);
+    sim_timer_cancel(c->env, TIMER_PANIC);
     if (node->will_restart) {
         sim_timer_set(c->env, TIMER_LOOK, was_asked ? BACK_OFF_NS_MIN : back_off_ns(node));
     } else if (!c->history->has_completed) {
@@ -166,6 +196,9 @@ static bool obey(struct service_node *node, const struct sim_event *event)
 {
     struct container *c = &node->c;
     const bool upgrades = event->command == SERVICE_UPGRADE;
+    if (event->command >= SERVICE_FIRST_OPERATION) {
+        sim_note_goal(c->env, event->command - SERVICE_FIRST_OPERATION, SIM_GOAL_TRIED);
+    }
     if ((node->state != STATE_STARTING && node->state != STATE_READY) ||
         (upgrades && (!c->service->versions[1].command || c->history->is_upgraded))) {
         return false;
@@ -197,13 +230,28 @@ static void on_operation(struct service_node *node, uint32_t i, const struct mac
         machine_note_last_lines(node->c.machine, notice->program);
     } else if (notice->kind == MACHINE_ENDED) {
         container_narrate(&node->c, "the operation %s %s", name, notice->text);
+        sim_note_goal(node->c.env, i, notice->status == 0 ? SIM_GOAL_REACHED : SIM_GOAL_TRIED);
         release(node, &node->operations[i]);
     }
 }
 
-static void on_line(struct service_node *node, const char *line)
+static void on_line(struct service_node *node, const char *line, bool is_error)
 {
-    container_log(&node->c, "", line);
+    struct container *c = &node->c;
+    const struct log_match match = log_rules_match(&c->service->rules, line);
+    const bool had_panicked = node->watch.panic[0];
+    if (match.is_shown) {
+        sim_narrate(c->env, secrets_mask_into((char[SIM_DETAIL_MAX]){0}, SIM_DETAIL_MAX, line));
+    } else {
+        container_log(c, "", line);
+    }
+    log_judge(&node->watch, c->env, &(struct log_line){&c->service->rules, line, match, is_error});
+    if (match.is_allowed) {
+        node->allowed_ns = sim_monotonic_ns(c->env) + LOG_EXCUSE_NS;
+    }
+    if (node->watch.panic[0] && !had_panicked) {
+        sim_timer_set(c->env, TIMER_PANIC, DYING_NS);
+    }
     if (line[0] && line[0] != ' ' && line[0] != '\t') { /* Stack traces are indented. */
         secrets_mask_into(node->last_line, sizeof node->last_line, line);
     }
@@ -215,10 +263,10 @@ static void on_program(struct service_node *node, const struct machine_notice *n
         ended(node, notice);
     } else if (notice->kind == MACHINE_LISTENS) {
         health_on_port(node, notice->status);
-    } else if (notice->kind == MACHINE_REPORT) {
+    } else if (notice->kind != MACHINE_REPORT) {
+        on_line(node, notice->text, notice->kind == MACHINE_LOG);
+    } else if (!log_rules_allow(&node->c.service->rules, notice->text)) {
         sim_fail(node->c.env, "the service has a report of %s", notice->text);
-    } else {
-        on_line(node, notice->text);
     }
 }
 
@@ -240,6 +288,8 @@ static void on_timer(struct service_node *node, enum timer timer)
 {
     if (timer == TIMER_LOOK) {
         start(node);
+    } else if (timer == TIMER_PANIC) {
+        judge_panic(node);
     } else if (timer == TIMER_LIMIT) {
         machine_kill(node->c.machine, node->program);
     } else {

@@ -7,6 +7,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "nodes/server/rules.h"
 #include "nodes/supervisor/machine.h"
 #include "sim/plan/product.h"
 
@@ -75,6 +76,9 @@ struct service {
     uint64_t stop_grace_ns;
     const char *command_names[SERVICE_FIRST_OPERATION + SERVICE_LIST_MAX + 1];
     const char *operations[SERVICE_LIST_MAX];
+    struct log_rules rules;
+    const char *check_names[LOG_CLAIM_COUNT + 1];
+    struct sim_goal goals[SIM_GOALS_MAX];
     /* Of a test. */
     struct test_command commands[SERVICE_LIST_MAX];
     uint32_t command_count;

@@ -18,11 +18,12 @@
 #define QUOTE_BYTES 160
 #define TIME_TEXT(ns) sim_measure_text(ns, SIM_UNIT_NS, (char[32]){0})
 
-enum timer { TIMER_LOOK, TIMER_LIMIT, TIMER_HEALTH };
+enum timer { TIMER_LOOK, TIMER_LIMIT, TIMER_HEALTH, TIMER_PANIC };
 enum service_state { STATE_WAITING, STATE_STARTING, STATE_READY, STATE_STOPPING, STATE_EXITED };
 
 /* What a node remembers across kills, power cuts and wipes, as Docker would. */
 struct history {
+    struct sim_goal_states goals;
     bool has_started;
     bool was_ready;
     bool has_listened;
@@ -60,7 +61,9 @@ struct service_node {
     uint64_t back_off_ns;
     uint32_t restarts;
     bool will_restart;
-    bool disk_failed; /* Since its start. */
+    bool disk_failed;    /* Since its start. */
+    uint64_t allowed_ns; /* Until then, an allowed line excuses an exit. */
+    struct log_watch watch;
     struct health health;
     uint32_t operations[SERVICE_LIST_MAX]; /* Their programs, or SIM_NOBODY. */
     char last_line[QUOTE_BYTES];
@@ -73,6 +76,8 @@ struct job {
     FILE *stream; /* Fills the next two. */
     char *output;
     size_t output_bytes;
+    struct panic_reader panics;
+    char uncaught[PANIC_BYTES]; /* Its first panic or report of a sanitizer that is not accepted. */
 };
 
 struct test_node {
@@ -125,6 +130,7 @@ void test_stop(void *state);
 
 /* verdict.c. True: the test goes on, because the command passed or its failures are accepted. */
 bool verdict_of_exit(struct test_node *node, struct job *job, const struct machine_notice *end);
+void verdict_watch(struct test_node *node, struct job *job, const struct machine_notice *notice);
 /* Report a failure, as the rest of a sentence about the test. False if it is accepted. */
 bool verdict_fail(struct test_node *node, const char *text);
 void verdict_observed(void *state, struct sim_checker *checker, uint32_t node,

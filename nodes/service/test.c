@@ -206,6 +206,7 @@ static void take_notice(struct test_node *node, const struct machine_notice *not
         if (!node->jobs[i].stream || node->jobs[i].program != notice->program) {
             continue;
         }
+        verdict_watch(node, &node->jobs[i], notice);
         if (is_line) {
             (void)fprintf(node->jobs[i].stream, "%s\n", notice->text);
         } else if (notice->kind == MACHINE_ENDED) {

@@ -49,6 +49,28 @@ bool verdict_fail(struct test_node *node, const char *text)
     return true;
 }
 
+void verdict_watch(struct test_node *node, struct job *job, const struct machine_notice *notice)
+{
+    char line[PANIC_BYTES];
+    char text[PANIC_BYTES] = "";
+    secrets_mask_into(line, sizeof line, notice->text);
+    if (notice->kind == MACHINE_REPORT) {
+        SIM_APPEND(text, "has a report of %s", line);
+    } else if (notice->kind == MACHINE_LOG && panic_read(&job->panics, line)) {
+        SIM_APPEND(text, "has an uncaught error: %s", job->panics.summary);
+    }
+    if (text[0] && !job->uncaught[0] && !is_accepted(&node->c, text)) {
+        memcpy(job->uncaught, text, sizeof text);
+    }
+}
+
+/* Rust's runner catches panics, and a case may demand one. */
+static bool has_uncaught(const struct job *job)
+{
+    return job->uncaught[0] &&
+           !(strstr(job->uncaught, " panicked at ") && strstr(job->output, "test result: ok"));
+}
+
 /* True if all are accepted. */
 static bool report_failures(struct test_node *node, const struct failures *failures)
 {
@@ -109,7 +131,8 @@ bool verdict_of_exit(struct test_node *node, struct job *job, const struct machi
     node->reports_read_ns = sim_outside_now_ns(c->env) + 1;
     (void)fflush(job->stream);
     output_remove_colours(job->output);
-    if (end->status != 0 && !judge_failure(node, job, end, since_ns)) {
+    if (end->status != 0 ? !judge_failure(node, job, end, since_ns)
+                         : has_uncaught(job) && verdict_fail(node, job->uncaught)) {
         machine_note_last_lines(c->machine, job->program);
         return false;
     }

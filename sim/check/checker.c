@@ -21,6 +21,7 @@ struct sim_checker {
     struct sim_checker *next_observer;
     void *state;
     uint64_t *figures;
+    uint32_t paused_count; /* Of nodes. */
     struct sim_ghost_map map;
     struct sim_check_state verdict;
 };
@@ -122,6 +123,12 @@ void sim_checkers_ended(struct sim_checks *checks, const struct sim_history_row 
  * else SIM_NOBODY. A check that waits must not keep another check from asking. */
 static uint32_t asked_of(struct sim_checks *checks, uint32_t node)
 {
+    for (uint32_t i = 0; i < checks->own_count; i++) {
+        struct sim_checker *c = &checks->own[i];
+        if (c->paused_count > 0) {
+            return c->kind->asks(c->state, c, node);
+        }
+    }
     uint32_t function = SIM_NOBODY;
     for (uint32_t i = 0; i < checks->own_count && function >= SIM_ASK_LATER; i++) {
         struct sim_checker *c = &checks->own[i];
@@ -139,6 +146,12 @@ uint32_t sim_checker_ask_key(struct sim_checker *checker, uint32_t function, uin
     checker->checks->world->asked_key = key;
     checker->checks->world->asks_keys = true;
     return function;
+}
+
+void sim_checker_pause(struct sim_checker *checker, uint32_t node, bool paused)
+{
+    checker->paused_count = paused ? checker->paused_count + 1 : checker->paused_count - 1;
+    (paused ? sim_host_pause : sim_host_resume)(checker->checks->world, node);
 }
 
 /* Have a client ask a node, if one is idle. */

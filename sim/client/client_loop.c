@@ -4,6 +4,7 @@
  * operations become due even if no session is idle. A script gives each operation and its time;
  * once progress is demanded, its sessions continue with random operations of their workload. */
 #include "sim/client/client_internal.h"
+#include "sim/plan/product.h"
 
 bool sim_client_may_begin(const struct sim_world *world, uint32_t workload)
 {
@@ -269,12 +270,23 @@ void sim_client_loop_start(struct sim_world *world, uint32_t index)
     }
 }
 
+/* A burst of writes can repair a replica that is stuck, before catches_up has tested it. */
+static bool resumes_one_client(const struct sim_world *world, uint32_t workload)
+{
+    const uint32_t group = world->plan->workloads[workload].target_group;
+    const struct sim_env *server = &world->nodes[world->plan->groups[group].first_node];
+    return server->kind->product && sim_is_checked(server, "catches_up");
+}
+
 /* Progress is demanded: the loops that had stopped go on. */
 void sim_clients_settle(struct sim_world *world)
 {
+    uint32_t resumed = SIM_NOBODY; /* A workload. */
     for (uint32_t node = world->server_count; node < world->node_count; node++) {
         struct sim_client *client = sim_client_of(world, node);
-        if (client->stopped) {
+        if (client->stopped &&
+            !(client->workload == resumed && resumes_one_client(world, resumed))) {
+            resumed = client->workload;
             client->stopped = false;
             sim_client_later(world, node, 0, SIM_CLIENT_BEGIN);
         }
@@ -316,7 +328,7 @@ void sim_client_do(struct sim_world *world, uint32_t node, uint32_t server, uint
     operation.expected = 0;
     if (world->asked_key && world->asked_function == function) {
         operation.key = world->asked_key;
-        operation.value = 0;
+        operation.value = function == SIM_WRITE ? operation.value : 0;
     } else {
         compose(world, client, &operation);
     }

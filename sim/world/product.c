@@ -37,6 +37,24 @@ void sim_narrate(struct sim_env *env, const char *line)
     env->world->narrating = false;
 }
 
+void sim_note_goal(struct sim_env *env, uint32_t goal, enum sim_goal_state state)
+{
+    struct sim_goal_states *states = env->lasting;
+    assert(goal < SIM_GOALS_MAX);
+    states->of[goal] = (uint8_t)sim_max(states->of[goal], state);
+}
+
+enum sim_goal_state sim_world_goal(const struct sim_world *world, uint32_t group, uint32_t goal)
+{
+    const struct sim_plan_group *g = &world->plan->groups[group];
+    enum sim_goal_state best = SIM_GOAL_UNTRIED;
+    for (uint32_t i = 0; i < g->node_count; i++) {
+        const struct sim_goal_states *states = world->nodes[g->first_node + i].lasting;
+        best = states && states->of[goal] > best ? states->of[goal] : best;
+    }
+    return best;
+}
+
 void sim_defer(struct sim_env *env)
 {
     env->deferred_at = env->world->trace.count;

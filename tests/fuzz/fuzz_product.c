@@ -32,8 +32,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         {
             REQUIRE(file->valuestring);
         }
-        for (uint32_t i = 0; i < d.rule_count; i++) {
-            REQUIRE(d.rules[i].match[0] && d.rules[i].role <= SIM_ROLE_LEADER);
+        for (uint32_t i = 0; i < d.rules.count; i++) {
+            REQUIRE(d.rules.list[i].match[0] && d.rules.list[i].role <= SIM_ROLE_LEADER);
         }
     } else {
         REQUIRE(strchr(problem, ':'));

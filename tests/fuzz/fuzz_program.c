@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "nodes/server/panics.h"
 #include "nodes/supervisor/guest/binary.h"
 #include "nodes/supervisor/kernel/reports.h"
 #include "tests/fuzz/require.h"
@@ -23,9 +24,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
     (void)close(file);
 
     struct report_reader reader = {0};
+    struct panic_reader panics = {0};
     char *text = strndup((const char *)data, size_bytes);
     for (char *rest = text, *line; (line = strsep(&rest, "\n"));) {
         REQUIRE(!report_read(&reader, line) || reader.summary[0]);
+        REQUIRE(!panic_read(&panics, line) || panics.summary[0]);
     }
     free(text);
     return 0;

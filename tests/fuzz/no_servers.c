@@ -1,4 +1,5 @@
 /* The loader's targets have no kind `server`, and run no service or test. */
+#include "nodes/server/product.h"
 #include "nodes/service/service_internal.h"
 #include "scenarios/src/load/load.h"
 
@@ -9,6 +10,11 @@ void load_server(struct load *l, const struct json_at *group, struct sim_plan_no
 void load_server_change(struct load *l, const struct json_at *at, const struct sim_node_kind *kind,
                         struct sim_fault *fault)
 {
+}
+
+const char *server_unknown_placeholder(const char *text)
+{
+    return NULL;
 }
 
 void service_event(void *state, struct sim_env *env, const struct sim_event *event)

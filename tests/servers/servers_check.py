@@ -637,6 +637,12 @@ def long_kafka_elects_a_new_leader():
     assert catalogue("kafka", "kafka_leader_killed")["metrics"]["leader_changes"] >= 2
 
 
+def long_members_change():
+    for product, name in (("etcd", "etcd_member_replaced"), ("zookeeper", "zookeeper_reconfigured")):
+        need(product)
+        assert not run(name)["gaps"]
+
+
 def long_nats_is_a_product_of_its_own():
     need("nats")
     assert run(ROOT / "docs/examples/nats/leader_killed.json")["metrics"]["operations_ok"] > 100

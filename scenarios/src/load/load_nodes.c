@@ -97,6 +97,18 @@ static bool load_text_setting(struct load *l, const struct json_at *at,
     return true;
 }
 
+/* A plan holds a server's rules for log lines as JSON in a text. */
+static bool load_as_text(struct load *l, struct json_at at, const struct sim_setting *setting,
+                         struct sim_value *value)
+{
+    const cJSON text = {.type = cJSON_String, .valuestring = cJSON_PrintUnformatted(at.json)};
+    at.json = &text;
+    l->out_of_memory |= !text.valuestring;
+    const bool loaded = text.valuestring && load_text_setting(l, &at, setting, value);
+    cJSON_free(text.valuestring);
+    return loaded;
+}
+
 bool load_setting(struct load *l, const struct json_at *at, const struct sim_setting *setting,
                   struct sim_value *value)
 {
@@ -118,7 +130,9 @@ bool load_setting(struct load *l, const struct json_at *at, const struct sim_set
         loaded = (struct sim_value){number, number};
         break;
     case SIM_SETTING_TEXT:
-        return load_text_setting(l, at, setting, value);
+        return cJSON_IsArray(at->json) && strcmp(setting->name, "log") == 0
+                   ? load_as_text(l, *at, setting, value)
+                   : load_text_setting(l, at, setting, value);
     default:
         good = load_measure(l, at, setting, &loaded);
     }

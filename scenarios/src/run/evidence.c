@@ -7,12 +7,35 @@
 #include "scenarios/src/run/outcome.h"
 #include "sim/base/text.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/product.h"
 
-/* The order of the bytes: checks; the expected failure; writes and reads of each group; faults;
- * fates; swarm. */
+/* NULL if the group has no goal of this number. */
+static const struct sim_goal *goal_of(const struct sim_plan *plan, uint32_t group, uint32_t i)
+{
+    const struct sim_goal *goal = &sim_plan_group_kind(plan, group)->product->goals[i];
+    return goal->name ? goal : NULL;
+}
+
+static uint32_t goal_count(const struct sim_plan *plan, uint32_t group)
+{
+    const struct sim_product *product = sim_plan_group_kind(plan, group)->product;
+    return product && product->goals ? SIM_GOALS_MAX : 0;
+}
+
+/* The order of the bytes: checks; the expected failure; writes and reads of each group; the goals
+ * of each group; faults; fates; swarm. */
+static size_t goals_at(const struct sim_plan *plan, uint32_t group)
+{
+    size_t at = 2 + 2 * (size_t)plan->group_count;
+    for (uint32_t g = 0; g < group; g++) {
+        at += goal_count(plan, g);
+    }
+    return at;
+}
+
 static size_t faults_at(const struct sim_plan *plan)
 {
-    return 2 + 2 * (size_t)plan->group_count;
+    return goals_at(plan, plan->group_count);
 }
 
 size_t evidence_bytes(const struct sim_plan *plan)
@@ -44,6 +67,20 @@ static enum tested what_was_tested(const struct sim_plan *plan, const struct sim
     return !survived || asks_more ? NO_CHECK : asks_survival ? SOME_CHECK : ONLY_SURVIVAL;
 }
 
+/* A run tries to log a line if the line's check is on. */
+static enum sim_goal_state goal_state(const struct sim_world *world, uint32_t group, uint32_t i)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    const struct sim_goal *goal = goal_of(plan, group, i);
+    const enum sim_goal_state state = goal ? sim_world_goal(world, group, i) : SIM_GOAL_UNTRIED;
+    if (!goal || !goal->check || state == SIM_GOAL_REACHED) {
+        return state;
+    }
+    const struct sim_plan_check *check =
+        sim_plan_check(plan, group, sim_check_meant(plan, group, goal->check));
+    return check && check->expected != SIM_VACUOUS ? SIM_GOAL_TRIED : SIM_GOAL_UNTRIED;
+}
+
 void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world, uint8_t *evidence)
 {
     const struct sim_plan *own = sim_world_plan(world);
@@ -58,6 +95,11 @@ void evidence_of_run(const struct sim_plan *plan, const struct sim_world *world,
     *evidence++ = !demonstrated;
     for (uint32_t i = 0; i < 2 * plan->group_count; i++) {
         *evidence++ = (uint8_t)sim_world_answers(world, i / 2, i % 2);
+    }
+    for (uint32_t group = 0; group < plan->group_count; group++) {
+        for (uint32_t i = 0; i < goal_count(plan, group); i++) {
+            *evidence++ = (uint8_t)(SIM_GOAL_REACHED - goal_state(world, group, i));
+        }
     }
     for (uint32_t i = 0; i < plan->fault_count; i++) {
         *evidence++ = (uint8_t)sim_world_fault_miss(world, i);
@@ -181,6 +223,21 @@ static void add_unanswered(const struct judged *j, uint32_t group, const uint8_t
     }
 }
 
+static void add_missed_goals(const struct judged *j, uint32_t group, const uint8_t *distances)
+{
+    const struct sim_plan *plan = &j->scenario->plan;
+    for (uint32_t i = 0; i < goal_count(plan, group); i++) {
+        const struct sim_goal *goal = goal_of(plan, group, i);
+        if (goal && SIM_GOAL_REACHED - distances[i] == SIM_GOAL_TRIED) {
+            gaps_note(j->gaps, j->accepts_all || j->states_demands,
+                      goal->check ? GAP_NOTHING_TESTED : GAP_NO_EFFECT,
+                      goal->check ? "the pattern \"%.100s\" matched no log line of %s%s"
+                                  : "the operation %.100s of %s never succeeded%s",
+                      goal->name, plan->groups[group].name, j->runs);
+        }
+    }
+}
+
 static void add_fault(const struct judged *j, const struct sim_fault *f, enum sim_miss miss,
                       bool others_struck)
 {
@@ -289,6 +346,7 @@ void evidence_gaps(const struct scenario *scenario, const uint8_t *evidence, boo
     }
     for (uint32_t group = 0; group < plan->group_count; group++) {
         add_unanswered(&j, group, evidence);
+        add_missed_goals(&j, group, &evidence[goals_at(plan, group)]);
     }
     add_ineffective(&j, &evidence[faults_at(plan)]);
 }

@@ -151,7 +151,8 @@ static void put_kind(cJSON *defs, cJSON *groups, const struct sim_node_kind *kin
     cJSON *properties = write_object(settings, "properties");
     for (uint32_t i = 0; i < kind->setting_count; i++) {
         put_setting(properties, &kind->settings[i]);
-        if (kind->product && kind->product->written) {
+        if (kind->product &&
+            (kind->product->written || strcmp(kind->settings[i].name, "log") == 0)) {
             put_form(defs, cJSON_GetArrayItem(properties, (int)i));
         }
     }

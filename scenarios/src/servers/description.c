@@ -164,11 +164,12 @@ static int flag_at(struct reader *r, const struct json_at *object, const char *k
     return at.json ? cJSON_IsTrue(at.json) : -1;
 }
 
-static struct server_rule read_rule(struct reader *r, const struct json_at *at)
+static struct log_rule read_rule(struct reader *r, const struct json_at *at)
 {
-    static const char *const keys[] = {"match", "role", "term", "controller", "started",
-                                       "fatal", "bug",  "show", NULL};
-    struct server_rule rule = {.match = "", .role = -1};
+    static const char *const keys[] = {"match",     "role",  "term",  "controller", "started",
+                                       "fatal",     "bug",   "show",  "removed",    "never",
+                                       "sometimes", "agree", "allow", NULL};
+    struct log_rule rule = {.match = "", .role = -1};
     if (!is_object(r, at, keys)) {
         return rule;
     }
@@ -181,12 +182,51 @@ static struct server_rule read_rule(struct reader *r, const struct json_at *at)
     rule.fatal = flag_at(r, at, "fatal") > 0;
     rule.bug = flag_at(r, at, "bug") > 0;
     rule.show = flag_at(r, at, "show") > 0;
+    rule.removed = flag_at(r, at, "removed") > 0;
+    rule.allow = flag_at(r, at, "allow") > 0;
+    rule.claims[LOG_NEVER] = flag_at(r, at, "never") > 0;
+    rule.claims[LOG_SOMETIMES] = flag_at(r, at, "sometimes") > 0;
+    rule.claims[LOG_AGREE] = flag_at(r, at, "agree") > 0;
     if (!rule.match[0]) {
         complain(r, at, "a rule needs a pattern in \"match\"");
+    } else if (rule.claims[LOG_NEVER] && (rule.allow || rule.claims[LOG_SOMETIMES])) {
+        complain(r, at, "a rule with \"never\" cannot have \"allow\" or \"sometimes\"");
     } else if (rule.term && !strchr(rule.match, '(')) {
         complain(r, at, "with \"term\", the pattern needs a group, such as \"term ([0-9]+)\"");
     }
     return rule;
+}
+
+static void read_rules(struct reader *r, const struct json_at *at, struct log_rules *rules)
+{
+    if (is_array(r, at, LOG_LIST_MAX)) {
+        JSON_EACH (element, at) {
+            rules->list[rules->count++] = read_rule(r, &element);
+        }
+    }
+}
+
+static void check_name(struct reader *r, const struct json_at *at, const char *name)
+{
+    if (name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_-")] || strlen(name) > 40) {
+        complain(r, at, "a name has at most 40 lower-case letters, digits, '_' and '-'");
+    }
+}
+
+static const cJSON *read_operations(struct reader *r, const struct json_at *root)
+{
+    static_assert(VARIABLES_MAX <= SERVER_OPERATIONS_MAX, "templates_at() limits their number");
+    const struct json_at at = json_member(root, "operations");
+    if (!templates_at(r, root, "operations", false)) {
+        return NULL;
+    }
+    JSON_EACH (member, &at) {
+        check_name(r, &member, member.key);
+        if (suggest_is_listed(SERVER_COMMANDS, member.key)) {
+            complain(r, &member, "every server has a command of this name already");
+        }
+    }
+    return at.json;
 }
 
 static void read_lists(struct reader *r, const struct json_at *root, struct server_description *d)
@@ -209,11 +249,7 @@ static void read_lists(struct reader *r, const struct json_at *root, struct serv
         }
     }
     at = json_member(root, "log");
-    if (is_array(r, &at, SERVER_RULES_MAX)) {
-        JSON_EACH (element, &at) {
-            d->rules[d->rule_count++] = read_rule(r, &element);
-        }
-    }
+    read_rules(r, &at, &d->rules);
     at = json_member(root, "sources");
     if (is_array(r, &at, 100)) {
         d->sources = at.json;
@@ -242,22 +278,19 @@ static void read_numbers(struct reader *r, const struct json_at *root, struct se
 
 static void read_root(struct reader *r, struct server_description *d)
 {
-    static const char *const keys[] = {"name",      "summary",     "binary",         "command",
-                                       "adapter",   "peer",        "peer_separator", "joins",
-                                       "files",     "environment", "port",           "log_prefix",
-                                       "log",       "objects",     "checks",         "settle",
-                                       "extension", "sources",     "hunt",           "linux_timers",
-                                       NULL};
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789_-";
+    static const char *const keys[] = {
+        "name",       "summary",        "binary",  "command", "adapter",
+        "peer",       "peer_separator", "joins",   "files",   "environment",
+        "port",       "log_prefix",     "log",     "objects", "checks",
+        "settle",     "extension",      "sources", "hunt",    "linux_timers",
+        "operations", "catches_up",     NULL};
     const struct json_at root = json_root(d->tree);
     if (!is_object(r, &root, keys)) {
         return;
     }
     const struct json_at name = json_member(&root, "name");
     d->name = string_of(r, &name);
-    if (d->name[strspn(d->name, letters)] || strlen(d->name) > 40) {
-        complain(r, &name, "a name has at most 40 lower-case letters, digits, '_' and '-'");
-    }
+    check_name(r, &name, d->name);
     d->summary = string_at(r, &root, "summary");
     d->extension = string_at(r, &root, "extension");
     d->log_prefix = string_at(r, &root, "log_prefix");
@@ -270,6 +303,8 @@ static void read_root(struct reader *r, struct server_description *d)
     d->peer_separator = template_at(r, &root, "peer_separator", ",");
     d->files = templates_at(r, &root, "files", true);
     d->environment = templates_at(r, &root, "environment", false);
+    d->operations = read_operations(r, &root);
+    d->catches_up = flag_at(r, &root, "catches_up") != 0;
     read_numbers(r, &root, d);
     read_lists(r, &root, d);
 }
@@ -295,4 +330,20 @@ bool description_read(struct server_description *description, const char *bytes,
     }
     free(text);
     return !problem[0];
+}
+
+bool description_add_rules(struct log_rules *rules, const char *text,
+                           char problem[DESCRIPTION_PROBLEM_MAX])
+{
+    struct json_problem wrong;
+    rules->given = json_check(text, strlen(text), &wrong) ? cJSON_Parse(text) : NULL;
+    char placed[DESCRIPTION_PROBLEM_MAX] = "";
+    const struct json_at root = json_root(rules->given);
+    read_rules(&(struct reader){text, strlen(text), placed}, &root, rules);
+    if (!rules->given || placed[0]) {
+        (void)snprintf(problem, DESCRIPTION_PROBLEM_MAX, "%s",
+                       placed[0] ? strchr(placed, ' ') + 1 : "expected an array of rules");
+        return false;
+    }
+    return true;
 }

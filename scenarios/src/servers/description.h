@@ -11,4 +11,8 @@
 bool description_read(struct server_description *description, const char *bytes, size_t size_bytes,
                       char problem[DESCRIPTION_PROBLEM_MAX]);
 
+/* Add a scenario's rules, which `text` has as a JSON array. The problem has no place. */
+bool description_add_rules(struct log_rules *rules, const char *text,
+                           char problem[DESCRIPTION_PROBLEM_MAX]);
+
 #endif

@@ -14,6 +14,7 @@ struct group {
     struct json_at config;
     struct sim_plan_node *node;
     struct server_product *product;
+    bool is_second; /* Its version or binary comes from the setting "upgrade". */
 };
 
 /* Plans point to their products' kinds, so these are never freed. */
@@ -31,7 +32,8 @@ static const char *text_of(const struct group *g, enum server_setting setting)
 
 static struct json_at place_of(const struct group *g, enum server_setting setting)
 {
-    return json_member(&g->config, server_kind.settings[setting].name);
+    return json_member(&g->config,
+                       server_kind.settings[g->is_second ? SERVER_UPGRADE : setting].name);
 }
 
 #define REFUSE(g, setting, ...)                                                                    \
@@ -179,11 +181,44 @@ static bool check_texts(const struct group *g)
            check_program(g, SERVER_ADAPTER, g->product->description.adapter);
 }
 
+static struct server_product *load_product(struct group g);
+
+static bool load_second(const struct group *g)
+{
+    const char *text = text_of(g, SERVER_UPGRADE);
+    if (!text) {
+        return true;
+    }
+    const enum server_setting setting = strchr(text, '/') ? SERVER_BINARY : SERVER_VERSION;
+    struct sim_plan_node node = *g->node;
+    node.settings[SERVER_BINARY].low = node.settings[SERVER_VERSION].low = -1;
+    node.settings[setting] = node.settings[SERVER_UPGRADE];
+    node.settings[SERVER_UPGRADE].low = -1;
+    struct server_product *second =
+        load_product((struct group){g->l, g->config, &node, .is_second = true});
+    if (second) {
+        second->setting = SERVER_UPGRADE;
+        g->node->settings[SERVER_UPGRADE] = node.settings[setting];
+    }
+    g->product->second = g->product->upgrade = second;
+    return second;
+}
+
+static bool add_rules(const struct group *g)
+{
+    struct log_rules *rules = &g->product->description.rules;
+    char problem[DESCRIPTION_PROBLEM_MAX];
+    return !text_of(g, SERVER_LOG) ||
+           (description_add_rules(rules, text_of(g, SERVER_LOG), problem) &&
+            log_rules_compile(rules, problem, sizeof problem)) ||
+           REFUSE(g, SERVER_LOG, "%s", problem);
+}
+
 static bool build(const struct group *g)
 {
     struct server_product *product = g->product;
     char problem[CACHE_PROBLEM_MAX];
-    if (!describe(g) || !check_texts(g) || !find_release(g)) {
+    if (!describe(g) || !check_texts(g) || !find_release(g) || !add_rules(g) || !load_second(g)) {
         return false;
     }
     const char *adapter = text_of(g, SERVER_ADAPTER);
@@ -203,9 +238,9 @@ static bool build(const struct group *g)
 }
 
 /* NULL after an error. */
-static struct server_product *load_product(struct load *l, struct json_at config,
-                                           struct sim_plan_node *node)
+static struct server_product *load_product(struct group g)
 {
+    struct load *l = g.l;
     if (l->scenario->error_count > 0) {
         return NULL; /* A setting may be missing, or not be trusted. */
     }
@@ -213,15 +248,17 @@ static struct server_product *load_product(struct load *l, struct json_at config
     if (kept) {
         kept->next = kept_products;
         kept_products = kept;
+        g.product = &kept->product;
     }
-    const bool built = kept && build(&(struct group){l, config, node, &kept->product});
+    const bool built = kept && build(&g);
     l->out_of_memory |= !built && l->scenario->error_count == 0;
     return built ? &kept->product : NULL;
 }
 
 void load_server(struct load *l, const struct json_at *group, struct sim_plan_node *node)
 {
-    const struct server_product *product = load_product(l, json_member(group, "config"), node);
+    const struct server_product *product =
+        load_product((struct group){l, json_member(group, "config"), node});
     node->kind = product ? &product->kind : node->kind;
 }
 
@@ -241,6 +278,12 @@ void load_server_change(struct load *l, const struct json_at *at, const struct s
         load_error_key(l, at, "the product cannot change; change its \"version\" or \"binary\"");
         return;
     }
+    if (fault->index == SERVER_LOG || fault->index == SERVER_UPGRADE ||
+        (upgrades && product->second)) {
+        load_error_key(l, at, "this setting cannot change%s",
+                       upgrades ? " in a group that has an \"upgrade\"" : "");
+        return;
+    }
     if (upgrades && product->upgrade && product->upgrade->setting != fault->index) {
         load_error_key(l, at,
                        "change either the \"version\" or the \"binary\" of a group, not both");
@@ -254,7 +297,7 @@ void load_server_change(struct load *l, const struct json_at *at, const struct s
         node.settings[SERVER_BINARY].low = node.settings[SERVER_VERSION].low = -1;
     }
     node.settings[fault->index] = fault->value;
-    struct server_product *changed = load_product(l, *at->parent, &node);
+    struct server_product *changed = load_product((struct group){l, *at->parent, &node});
     fault->value = node.settings[fault->index];
     if (changed && upgrades) {
         changed->setting = fault->index;

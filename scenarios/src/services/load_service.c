@@ -4,6 +4,7 @@
 #include "nodes/base/settings.h"
 #include "nodes/supervisor/machine.h"
 #include "scenarios/src/compose/compose_scenario.h"
+#include "scenarios/src/servers/description.h"
 #include "scenarios/src/services/services.h"
 #include "sim/plan/configuration.h"
 
@@ -134,9 +135,35 @@ static void load_named_commands(const struct service_load *s)
         } else {
             service->command_names[SERVICE_FIRST_OPERATION + count] =
                 service_format(s, "%s", member.key);
+            service->goals[count].name = service->command_names[SERVICE_FIRST_OPERATION + count];
             service->operations[count++] = load_command(s, &member);
         }
     }
+}
+
+static void load_rules(const struct service_load *s)
+{
+    struct service *service = s->service;
+    const struct json_at at = json_member(&s->config, "log");
+    service->about.checks = service->check_names;
+    service->about.goals = service->goals;
+    if (!service_array(s, &at, LOG_LIST_MAX)) {
+        return;
+    }
+    JSON_EACH (rule, &at) {
+        service_object(s, &rule,
+                       NODE_NAMES("match", "never", "sometimes", "agree", "allow", "show"));
+    }
+    char problem[DESCRIPTION_PROBLEM_MAX];
+    char *text = cJSON_PrintUnformatted(at.json);
+    s->l->out_of_memory |= !text;
+    if (text && s->l->scenario->error_count == 0 &&
+        !(description_add_rules(&service->rules, text, problem) &&
+          log_rules_compile(&service->rules, problem, sizeof problem))) {
+        load_error(s->l, &at, "%s", problem);
+    }
+    cJSON_free(text);
+    log_rules_declare(&service->rules, service->check_names, service->goals);
 }
 
 static void load_versions(struct service_load *s)
@@ -166,6 +193,7 @@ static void load_own_of_service(struct service_load *s)
     s->service->stop_signal = load_stop_signal(s);
     s->service->stop_grace_ns = load_number(s, "stop_grace_period");
     load_named_commands(s);
+    load_rules(s);
 }
 
 /* ---- Tests --------------------------------------------------------------------------------- */
@@ -303,6 +331,7 @@ void load_forget_services(const struct load *l)
         struct service *service = kept_services;
         kept_services = service->next;
         cJSON_Delete(service->kept);
+        log_rules_release(&service->rules);
         free(service->ports);
         free(service);
     }
