@@ -329,18 +329,31 @@ void failures_add_last_words(struct failures *failures, const char *output, cons
     free(crashes.list);
 }
 
+/* The summaries of unittest and `go test -v` count a skipped case as a success. */
+static bool shows_only_skips(const char *output)
+{
+    static struct pattern skip = {"^ *--- SKIP|^s+$|\\.\\.\\. skipped "};
+    static struct pattern success = {"^s*\\.|(^| )ok$"};
+    return has_line(&skip, output) && !has_line(&success, output);
+}
+
 enum cases_run output_cases_run(const char *output)
 {
     static struct pattern passed = {
-        "(^| )[1-9][0-9]* (passed|tests successful)|^ok  \t[^[]*$|^ *--- PASS|^OK \\([1-9]|"
-        "^(#|\xe2\x84\xb9) pass [1-9]|^Ran [1-9][0-9]* test|Tests run: [1-9]"};
+        "(^| )[1-9][0-9]* (passed|tests successful)|^ *--- PASS|^OK \\([1-9]|"
+        "^(#|\xe2\x84\xb9) pass [1-9]|Tests run: [1-9]"};
+    static struct pattern ran = {"^ok  \t[^[]*$|^Ran [1-9][0-9]* test"};
     static struct pattern none = {
         "^test result: ok\\. 0 passed|\\[no test(s to run| files)\\]|^Ran 0 tests|^OK \\(0 tests|"
         "^(=+ )?[0-9]+ (skipped|deselected).* in [0-9.]+s|^(#|\xe2\x84\xb9) pass 0|"
         " 0 tests successful|No tests to run|^testing: warning: no tests to run"};
-    return has_line(&passed, output) ? CASES_PASSED
-           : has_line(&none, output) ? CASES_NONE
-                                     : CASES_UNKNOWN;
+    if (has_line(&passed, output)) {
+        return CASES_PASSED;
+    }
+    if (has_line(&ran, output)) {
+        return shows_only_skips(output) ? CASES_NONE : CASES_PASSED;
+    }
+    return has_line(&none, output) ? CASES_NONE : CASES_UNKNOWN;
 }
 
 bool output_lacks_test(const char *output)

@@ -150,6 +150,13 @@ def test_a_limit_is_a_failure_but_a_pause_does_not_count():
 
 
 def test_no_case_is_no_all_clear():
+    for output, code in [
+        (r"ss\nRan 2 tests in 0.0s\nOK (skipped=2)", 1),
+        (r"s.\nRan 2 tests in 0.0s\nOK (skipped=1)", 0),
+        (r"--- SKIP: TestA (0.00s)\nPASS\nok  \tshop\t0.1s", 1),
+        (r"--- SKIP: TestA (0.00s)\n--- PASS: TestB (0.00s)\nPASS\nok  \tshop\t0.1s", 0),
+    ]:
+        run(a_test(["printf", "%b", output]), code=code)
     run(a_test("echo '3 skipped in 0.01s'"), code=1, says=["Inconclusive", "ran no test case"])
     run(
         a_test("true"),
