@@ -13,11 +13,6 @@ const struct sim_product *sim_plan_test(const struct sim_plan *plan)
     return NULL;
 }
 
-uint64_t sim_world_faults_origin_ns(const struct sim_world *world)
-{
-    return world->faults_origin_ns;
-}
-
 void sim_begin_faults(struct sim_env *env)
 {
     if (!sim_schedule_of(env->world)->is_armed) {

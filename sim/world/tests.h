@@ -9,9 +9,6 @@
 /* The first test of the plan; NULL if it has none. */
 const struct sim_product *sim_plan_test(const struct sim_plan *plan);
 
-/* When the times of faults began to count: 0, unless a test `begins_faults`. */
-uint64_t sim_world_faults_origin_ns(const struct sim_world *world);
-
 /* Each of these three acts only once in a run. */
 void sim_begin_faults(struct sim_env *env);
 void sim_end_faults(struct sim_env *env); /* Heal all nodes after this event. */

@@ -587,8 +587,6 @@ void sim_request_compose(const struct sim_workload *workload, const struct sim_o
                          struct sim_rng *rng, uint64_t *appends, struct sim_operation *operation);
 /* Does the workload use such objects, alone or in transactions? */
 bool sim_workload_uses(const struct sim_workload *workload, enum sim_object object);
-/* Does the workload have operations that write, on nodes of `kind`? */
-bool sim_workload_writes(const struct sim_workload *workload, const struct sim_node_kind *kind);
 /* The function of a simple write that suits the workload: to a register or a list if it uses them,
  * else another of its functions. */
 uint32_t sim_workload_plain_write(const struct sim_workload *workload,
