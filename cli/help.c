@@ -252,7 +252,7 @@ const struct command commands[] = {
      LINES("FILE is a history, a folder of histories, a test folder of Jepsen, or - for stdin. "
             "The format and data type are detected automatically: Jepsen's history.edn, "
             "history.txt or etcd log, elle-cli's JSON, or Porcupine's key-value format. "
-            "docs/histories.md lists the operations of each type.",
+            "docs/histories.md explains the methods.",
         "A violation is shown as a small set of operations that contradict each other, with their "
             "line numbers.",
         "The exit code is 1 if a history violates its model, or if its verdict is unknown."),
