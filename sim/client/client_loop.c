@@ -4,7 +4,6 @@
  * operations become due even if no session is idle. A script gives each operation and its time;
  * once progress is demanded, its sessions continue with random operations of their workload. */
 #include "sim/client/client_internal.h"
-#include "sim/plan/product.h"
 
 bool sim_client_may_begin(const struct sim_world *world, uint32_t workload)
 {
@@ -273,9 +272,10 @@ void sim_client_loop_start(struct sim_world *world, uint32_t index)
 /* A burst of writes can repair a replica that is stuck, before catches_up has tested it. */
 static bool resumes_one_client(const struct sim_world *world, uint32_t workload)
 {
-    const uint32_t group = world->plan->workloads[workload].target_group;
-    const struct sim_env *server = &world->nodes[world->plan->groups[group].first_node];
-    return server->kind->product && sim_is_checked(server, "catches_up");
+    const struct sim_plan *plan = world->plan;
+    const uint32_t group = plan->workloads[workload].target_group;
+    return sim_plan_group_kind(plan, group)->product &&
+           sim_plan_check(plan, group, sim_check_meant(plan, group, "catches_up"));
 }
 
 /* Progress is demanded: the loops that had stopped go on. */
