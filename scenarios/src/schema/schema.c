@@ -18,7 +18,13 @@ static void put_lists(cJSON *defs)
     }
     for (uint32_t i = 0; i < sim_metric_count; i++) {
         const struct sim_measure measure = {i};
-        schema_name(defs, "measure", sim_measure_name(NULL, &measure, false).text);
+        const struct sim_measure_name name = sim_measure_name(NULL, &measure, false);
+        schema_name(defs, "measure", name.text);
+        if (sim_measure_unit(sim_measure_name(NULL, &measure, true).text, &(size_t){0}) == SIM_UNIT_BYTES) {
+            cJSON *size = write_object(verdicts, name.text);
+            write_text(size, "$ref", "#/$defs/bound");
+            write_text(size, "pattern", "[0-9B]$");
+        }
     }
     for (uint32_t i = 0; i < SIM_VERDICT_COUNT; i++) {
         schema_name(defs, "verdict", sim_verdict_name(i));
