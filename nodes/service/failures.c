@@ -347,6 +347,11 @@ enum cases_run output_cases_run(const char *output)
         "^test result: ok\\. 0 passed|\\[no test(s to run| files)\\]|^Ran 0 tests|^OK \\(0 tests|"
         "^(=+ )?[0-9]+ (skipped|deselected).* in [0-9.]+s|^(#|\xe2\x84\xb9) pass 0|"
         " 0 tests successful|No tests to run|^testing: warning: no tests to run"};
+    static struct pattern maven_skipped = {"Tests run: ([0-9]+), .*Skipped: \\1$"};
+    static struct pattern maven_ran = {"Tests run: [1-9].*Skipped: 0"};
+    if (has_line(&maven_skipped, output) && !has_line(&maven_ran, output)) {
+        return CASES_NONE;
+    }
     if (has_line(&passed, output)) {
         return CASES_PASSED;
     }

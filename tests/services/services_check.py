@@ -153,6 +153,8 @@ def test_no_case_is_no_all_clear():
     for output, code in [
         (r"ss\nRan 2 tests in 0.0s\nOK (skipped=2)", 1),
         (r"s.\nRan 2 tests in 0.0s\nOK (skipped=1)", 0),
+        ("Tests run: 3, Failures: 0, Errors: 0, Skipped: 3", 1),
+        ("Tests run: 3, Failures: 0, Errors: 0, Skipped: 2", 0),
         (r"--- SKIP: TestA (0.00s)\nPASS\nok  \tshop\t0.1s", 1),
         (r"--- SKIP: TestA (0.00s)\n--- PASS: TestB (0.00s)\nPASS\nok  \tshop\t0.1s", 0),
     ]:
