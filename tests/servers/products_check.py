@@ -122,7 +122,7 @@ def test_a_restart_policy_covers_a_panic_only_during_the_set_up():
 
 
 def test_an_adapter_is_not_the_server():
-    group = doing("server", "", adapter=f"{THREAD}; {PYTHON} {TOY}/toy_adapter.py", log=[rule("Zero", "never")])
+    group = doing("server", "", adapter=f"{THREAD}; {PYTHON} {TOY}/toy_adapter.py")
     run(group, checks=["crash_free"])
 
 
@@ -207,8 +207,8 @@ def test_an_upgrade_keeps_the_data_and_outlasts_a_kill():
 
 def test_a_hunt_draws_operations_and_upgrades():
     group = two_versions("", "test -e backup && exit 1", operations={"back_up": "touch backup"})
-    run(group, 1, "does not start again", ("hunt", "--seeds", "1..8", "--findings", "1", "--budget", "0", "--out", "found"),
-        clients=[{"rate": "5/s"}])
+    words = ("hunt", "--seeds", "1..8", "--findings", "1", "--budget", "0", "--out", "found")
+    run(group, 1, "does not start again", words, clients=[{"rate": "5/s"}])
 
 
 def test_each_replica_must_catch_up():
