@@ -4,6 +4,7 @@
 #include "nodes/supervisor/machine_limits.h"
 #include "sim/world/program.h"
 
+#define GLANCE_STEPS 4
 #define LOOK_STEPS 32
 #define WALKED_PAGES 40         /* Of the 64 bits of their set. */
 #define SPINNING_S_MAX 30       /* Of virtual time, in which no spinner reads or writes. */
@@ -18,12 +19,16 @@ struct spinner {
     uint64_t rest_ns;
 };
 
-/* Most looks are short. Ever rarer ones are long enough for ever longer loops. */
+/* Steps are slow, so most looks are glances. Ever rarer ones find ever longer loops. */
 static uint32_t look_steps(const struct machine *m, uint32_t look)
 {
-    const bool is_power = (look & (look - 1)) == 0;
-    return (uint32_t)sim_max(is_power ? LOOK_STEPS * look : LOOK_STEPS,
-                             look == 2 ? 2 * m->spinning.lap_steps : 0);
+    if (look >= 16 && (look & (look - 1)) == 0) {
+        return 384 + 8 * look;
+    }
+    if (look <= 2 && now_ns(m) - m->spinning.seen_ns <= BREAK_NS) {
+        return (uint32_t)sim_max(LOOK_STEPS, 2 * (uint64_t)m->spinning.lap_steps);
+    }
+    return look % 6 == 1 ? LOOK_STEPS : GLANCE_STEPS;
 }
 
 /* The last resort for a loop that is not recognised, because the run then cannot repeat. */

@@ -93,7 +93,7 @@ static bool is_inside_root(const struct process *process)
     while (folder != process->root && folder->name) {
         folder = folder->parent;
     }
-    return folder == process->root;
+    return !process->root || folder == process->root;
 }
 
 static long on_getcwd(struct thread *t)

@@ -1,6 +1,7 @@
 /* fcntl and ioctl, as far as all types of file share them, and the signals of O_ASYNC. */
 #include "nodes/supervisor/kernel/kernel.h"
 
+#include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
@@ -172,6 +173,9 @@ static long common_request(struct thread *t, struct file *file, uint32_t request
     case FIONREAD:
         value = file->type->readable_bytes ? (int)file->type->readable_bytes(file) : 0;
         return put(t, address, &value, sizeof value);
+    case FICLONE:
+    case FICLONERANGE:
+        return -EOPNOTSUPP;
     default:
         /* Linux, too, refuses a terminal's requests on other files. */
         if (_IOC_TYPE(request) != _IOC_TYPE(TCGETS)) {

@@ -127,7 +127,10 @@ enum sim_stop guard_run(guard_run_fn run, struct runner *runner, struct sim_worl
         return stop;
     }
     if (!why[0]) {
-        (void)snprintf(why, sizeof why, "its code raised %s", signal_words(number));
+        (void)snprintf(why, sizeof why, "%s raised %s",
+                       sim_world_is_in_program(kept) ? "Fallacy's own code, not the program,"
+                                                     : "its code",
+                       signal_words(number));
     }
     runner->hung = number == SIGVTALRM;
     sim_world_fail(kept, why);

@@ -4,6 +4,7 @@
 #include <elf.h>
 #include <sys/auxv.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 
 static void heap_and_vector(void)
 {
@@ -14,6 +15,8 @@ static void heap_and_vector(void)
     (void)SHOW(sbrk(100000) == begin);
     (void)SHOW(begin[99999]);
     (void)SHOW(((const Elf64_Phdr *)getauxval(AT_PHDR))->p_type);
+    (void)SHOW(syscall(SYS_getcwd, begin, 4096) > 0 &&
+               begin[0] == '/'); /* libc hides a wrong one. */
     (void)SHOW(getauxval(AT_PHNUM));
     (void)printf("%s %s %.3s\n", (char *)getauxval(AT_EXECFN), (char *)getauxval(AT_PLATFORM),
                  (char *)getauxval(AT_BASE) + 1);
