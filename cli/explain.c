@@ -181,8 +181,10 @@ static int report(const struct explain_request *request, const struct scenario *
                                              .violated_ns = state.at_ns,
                                              .margin_ns = INEVITABLE_MARGIN_NS,
                                              .branches = (uint32_t)request->branches};
+    cJSON *sections = account && request->json ? account_json(account, ACCOUNT_LINES_FULL) : NULL;
     /* This destroys the world. */
     if (request->inevitable && !inevitable_measure(&measured, runner, &asked)) {
+        cJSON_Delete(sections);
         errors_add("out of memory for the reseeded runs");
         return EXIT_INPUT;
     }
@@ -191,8 +193,7 @@ static int report(const struct explain_request *request, const struct scenario *
         (void)cJSON_AddItemToObject(
             more, "inevitable",
             request->inevitable ? inevitable_json(&measured, &asked, explain) : NULL);
-        (void)cJSON_AddItemToObject(more, "account",
-                                    account ? account_json(account, ACCOUNT_LINES_FULL) : NULL);
+        (void)cJSON_AddItemToObject(more, "account", sections);
         departures_json(&departures, more);
         return print_json(scenario, seed, &state, check, lines, first, count, more) ? EXIT_MET
                                                                                     : EXIT_FAULT;

@@ -5,12 +5,14 @@
 #include "cli/account/connections.h"
 #include "reports/story/result_json.h"
 #include "reports/story/story.h"
+#include "scenarios/src/run/outcome.h"
 #include "sim/base/heap.h"
 #include "sim/base/sort.h"
 #include "sim/world/tests.h"
 
 #define QUOTE_BYTES 260
 #define BRIEF_WIDTH 260
+#define MATCHED_BYTES 32         /* Of a verdict's message, which may join several lines. */
 #define OVERDUE_NS (10 * SIM_MS) /* A client that closes sooner expected no reply. */
 #define QUOTED_MAX 3             /* Connections for each fault. */
 
@@ -245,16 +247,38 @@ static void print_left_out(size_t count, const char *which, FILE *stream)
     }
 }
 
-/* A long section shows the lines around its last fault, or else its end. That of the faults shows
- * its start. */
+/* The first line of the test's output with the message that the verdict quotes, or NULL. */
+static const struct line *failing_line(const struct account *a)
+{
+    const struct sim_plan_check *check =
+        *a->world ? outcome_first_violated(*a->world, "all") : NULL;
+    if (!check) {
+        return NULL;
+    }
+    const struct outcome_failure failure = outcome_failure_of(*a->world, check);
+    for (const char *at = strstr(failure.detail, ": "); at; at = strstr(at + 1, ": ")) {
+        char message[MATCHED_BYTES] = "";
+        SIM_APPEND(message, "%.*s", MATCHED_BYTES - 1, at + 2);
+        for (size_t i = 0; i < a->line_count; i++) {
+            if (a->lines[i].section == OUTPUT && strstr(a->lines[i].text, message)) {
+                return &a->lines[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+/* A long section shows the lines around the failure or its last fault, or else its end. That of the
+ * faults shows its start. */
 static void print_section(const struct account *a, enum section section, size_t lines_max,
                           FILE *stream)
 {
+    const struct line *failing = section == OUTPUT ? failing_line(a) : NULL;
     size_t count = 0;
     size_t anchor = SIZE_MAX;
     for (size_t i = 0; i < a->line_count; i++) {
         if (belongs(&a->lines[i], section, lines_max)) {
-            anchor = a->lines[i].section == FAULTS ? count : anchor;
+            anchor = a->lines[i].section == FAULTS || &a->lines[i] == failing ? count : anchor;
             count++;
         }
     }

@@ -20,7 +20,7 @@ struct account *account_new(const struct sim_plan *plan, struct sim_world *const
 void account_free(struct account *account);
 const struct sim_sink *account_sink(const struct account *account);
 
-/* An array of {"title", "text"}, for cJSON_Delete(). */
+/* An array of {"title", "text"}, for cJSON_Delete(). The world must still exist. */
 cJSON *account_json(const struct account *account, size_t lines_max);
 void account_print(const struct account *account, size_t lines_max, FILE *stream);
 

@@ -1,4 +1,5 @@
 /* `fallacy hunt`: search for bugs, and save each as a regression test. */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -14,6 +15,7 @@
 #include "cli/hunt/hunt_report.h"
 #include "cli/hunt/tree.h"
 #include "cli/sweep/shard.h"
+#include "nodes/supervisor/machine.h"
 #include "reports/base/errors.h"
 #include "reports/base/printer.h"
 #include "reports/output/output.h"
@@ -88,6 +90,40 @@ static bool make_folder(const char *folder)
            errors_add("--out: %s cannot be written: %s", folder, strerror(errno));
 }
 
+static bool is_empty(const char *folder)
+{
+    DIR *list = opendir(folder);
+    if (!list) {
+        return false;
+    }
+    int count = 0;
+    while (readdir(list)) {
+        count++;
+    }
+    (void)closedir(list);
+    return count <= 2; /* "." and ".." */
+}
+
+/* The mark hides the folder from the programs, whose runs the findings would change. */
+static bool prepare_out(const struct hunt *h)
+{
+    char mark[PATH_MAX] = "";
+    SIM_APPEND(mark, "%s/" MACHINE_HIDING_MARK, h->out);
+    return make_folder(h->out) &&
+           (!h->system.wishes || !is_empty(h->out) || output_write(mark, "", 0));
+}
+
+/* Fail before the search if findings cannot be saved, but leave no new folder. */
+static bool check_out(const struct hunt *h)
+{
+    if (access(h->out, F_OK) == 0) {
+        return prepare_out(h);
+    }
+    const bool good = make_folder(h->out);
+    (void)rmdir(h->out);
+    return good;
+}
+
 /* ---- Findings -------------------------------------------------------------------------------- */
 
 /* The other findings have their own tests, so this one passes when its bug is fixed. */
@@ -134,6 +170,9 @@ static bool found(void *context, const struct hunt_cause *cause)
     struct hunt *h = context;
     const size_t place = (size_t)(cause - h->search.causes);
     struct hunt_finding *f = &h->findings[place];
+    if (!prepare_out(h)) {
+        return false;
+    }
     /* An earlier hunt's test keeps its name. */
     for (unsigned number = 1; number == 1 || access(f->test, F_OK) == 0; number++) {
         f->name[0] = f->test[0] = '\0';
@@ -253,6 +292,9 @@ static bool save_cut_short(struct hunt *h)
     if (h->search.counts[HUNT_CUT_SHORT] == 0) {
         return true;
     }
+    if (!prepare_out(h)) {
+        return false;
+    }
     SIM_APPEND(h->cut_short, "%s/cut_short", h->out);
     (void)mkdir(h->cut_short, 0777);
     SIM_APPEND(h->cut_short, "/%" PRIu64 ".json", seed);
@@ -276,17 +318,8 @@ static int hunt(struct hunt *h)
     if (h->system.wishes && !h->json && !interrupted()) {
         hunt_report_traffic(&h->system);
     }
-    char mark[PATH_MAX] =
-        ""; /* It hides the folder from the programs, whose runs it would change. */
-    SIM_APPEND(mark, "%s/.fallacy", h->out);
-    const bool existed = access(h->out, F_OK) == 0;
-    if (!make_folder(h->out) || (!existed && h->system.wishes && !output_write(mark, "", 0)) ||
-        !hunt_search_run(&h->search) || !save_cut_short(h) || !work_out(h)) {
+    if (!check_out(h) || !hunt_search_run(&h->search) || !save_cut_short(h) || !work_out(h)) {
         return EXIT_INPUT;
-    }
-    if (!existed && h->search.cause_count == 0 && !h->cut_short[0]) {
-        (void)unlink(mark);
-        (void)rmdir(h->out);
     }
     if (h->search.tally.ended == 0 && !interrupted()) {
         const struct hunt_search *s = &h->search;

@@ -148,7 +148,8 @@ static void print_mildest(const cJSON *faults)
         (void)printf("  %-12s %s\n", fault == faults->child ? "fault" : "and", text);
     }
     if (cJSON_GetArraySize(faults) == 0) {
-        (void)printf("  fault        none is needed: it fails by the timing of this seed\n");
+        (void)printf(
+            "  fault        none is needed: the test is flaky, and fails with this seed\n");
     }
 }
 
@@ -162,6 +163,9 @@ static void print_finding(const struct hunt_cause *cause, const struct hunt_find
         cause->count, SIM_PLURAL(cause->count), o->seed, seconds(o->cpu_ns), o->failure.detail);
     if (l->mildest) {
         print_mildest(tree_get(l->mildest, "faults"));
+    }
+    if (l->is_unproven) {
+        (void)printf("  not tried    whether it fails with fewer faults or none; raise --budget\n");
     }
     (void)printf("  test         %s runs %" PRIu64 " seed%s", f->test, l->seeds,
                  SIM_PLURAL(l->seeds));
@@ -205,8 +209,11 @@ void hunt_report_text(const struct hunt *h)
         add_exercised(exercised, h);
         print_list("Seeds with each fault", tree_get(exercised, "faults"));
         print_list("Seeds that tested each check", tree_get(exercised, "checks"));
-        print_list("Faults that never struck; --survives adds those that your system survives",
-                   tree_get(exercised, "never_struck"));
+        print_list(
+            h->system.wishes
+                ? "Faults that never struck; see --for, --faults and --survives"
+                : "Faults that never struck; --survives adds those that your system survives",
+            tree_get(exercised, "never_struck"));
         print_list("Checks that were never tested", tree_get(exercised, "never_tested"));
         print_list("Messages that were never sent", tree_get(exercised, "never_sent"));
         cJSON_Delete(exercised);

@@ -27,6 +27,7 @@ struct lasting {
     const cJSON *wishes; /* Of the hunt; NULL: any fault may replace a harsher one. */
     bool only_mildest;   /* No run is spent on `test`. */
     cJSON *mildest;      /* For cJSON_Delete(). */
+    bool is_unproven;    /* The budget ended before each fault was left out once. */
     bool is_widened;     /* The test's seeds move the faults. */
     uint64_t tries;
     uint64_t kept;

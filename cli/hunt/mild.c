@@ -104,6 +104,7 @@ static void try_without(struct descent *d, int first, int end)
             cJSON_DeleteItemFromArray(tree_get(tree, "faults"), end);
         }
     }
+    d->lasting->is_unproven |= d->runs_left == 0 || interrupted();
     (void)try_tree(d, tree);
 }
 

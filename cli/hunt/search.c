@@ -374,8 +374,9 @@ static void find_gaps_of_tests(struct hunt_search *s)
                   "what follows an accepted failure, in %" PRIu64 " seed%s", accepted,
                   SIM_PLURAL(accepted));
     }
-    if (s->system->traffic.last_ns == 0 && s->system->stated.plan.group_count > 1) {
-        gaps_note(&s->gaps, s->system->traffic.count > 0, GAP_NOTHING_TESTED,
+    if (s->system->traffic.last_ns == 0) {
+        const bool is_alone = s->system->stated.plan.group_count == 1;
+        gaps_note(&s->gaps, is_alone || s->system->traffic.count > 0, GAP_NOTHING_TESTED,
                   "the test exchanged no data with any service");
     }
 }

@@ -97,8 +97,11 @@ static bool passes(const char *file, const struct runner *runner)
     if (world) {
         sim_world_stop_text(world, text);
     }
-    return errors_in(file, 0, "without any fault, the test does not run: %s",
-                     world ? text : runner->problem);
+    const char *cause = strstr(text, ", because ");
+    return errors_in(file, 0, "without any fault, the test does not run%s%s", cause ? "" : ": ",
+                     cause   ? cause
+                     : world ? text
+                             : runner->problem);
 }
 
 static bool run(struct lesson *l, const char *file)
@@ -139,6 +142,9 @@ bool traffic_learn(struct hunt_system *system)
             ? run(l, system->stated.file)
             : errors_in(system->stated.file, 0, "%s",
                         scenario.error_count ? scenario.errors->message : "out of memory");
+    if (!good && system->stated.warnings) { /* An unset variable may be the cause. */
+        (void)fputs(system->stated.warnings, stderr);
+    }
     scenario_release(&scenario);
     cJSON_Delete(tree);
     free(l);

@@ -43,7 +43,7 @@ static bool suggests_secret(const char *name, const char *value)
     static const char *const parts[] = {"PASS", "_PW",  "SECRET", "TOKEN",  "KEY",
                                         "CRED", "AUTH", "SALT",   "COOKIE", "_PIN"};
     static const char *const switches[] = {"yes", "true", "false", "off", "none"};
-    bool found = false;
+    bool found = strcasecmp(name, "PW") == 0 || strcasecmp(name, "PIN") == 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         found |= strcasestr(name, parts[i]) != NULL;
     }
@@ -64,10 +64,25 @@ static void remember_password(const char *name, const char *value)
     }
 }
 
+/* As in "host=db password=abc" and "...?password=abc&ssl=true". */
+static void remember_parameters(const char *name, const char *value)
+{
+    static const char *const keys[] = {"password=", "pwd=", "secret=", "token="};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        for (const char *at = strcasestr(value, keys[i]); at; at = strcasestr(at, keys[i])) {
+            at += strlen(keys[i]);
+            const bool is_quoted = *at == '"' || *at == '\'';
+            at += is_quoted;
+            remember(name, at, strcspn(at, is_quoted ? "\"'" : " &;\r\n"));
+        }
+    }
+}
+
 void secrets_add(const char *name, const char *value, bool is_given)
 {
     const bool is_secret = suggests_secret(name, value);
     remember_password(name, value);
+    remember_parameters(name, value);
     while (*value) { /* Logs show a value line by line. */
         const size_t length = strcspn(value, "\r\n");
         if (is_secret ||

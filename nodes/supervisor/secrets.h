@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Remember the value if its name suggests a secret, and the password if it is a URL. A value that
+/* Remember the value if its name suggests a secret, and any password that it holds. A value that
  * a scenario or compose file gives also counts if it is long, unless it is a number. */
 void secrets_add(const char *name, const char *value, bool is_given);
 

@@ -6,6 +6,7 @@ Prints TAP. The program is $FALLACY. The prefix is test_, or example_ for docs/e
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -109,6 +110,55 @@ def test_a_failure_without_faults_is_bad_input():
     write_project()
     edit("p/client.py", "== 2", "== 3")
     hunt(code=2, says=["fails without any fault", "Traceback"])
+
+
+def test_a_failure_shows_its_own_lines_and_the_warnings():
+    write_project(more="    hostname: db${UNSET_SUFFIX}\n")
+    Path("p/client.py").write_text("""print("before\\n" * 50 + "the clue\\n--- FAIL: TestA (0.00s)")
+print("    a_test.go:1: wrong count\\n" + "after\\n" * 50); raise SystemExit(1)""")
+    hunt(code=2, says=["the clue", "later lines", "UNSET_SUFFIX is not set"])
+
+
+def test_a_node_error_without_a_message_shows_its_code():
+    write_project()
+    Path("p/client.py").write_text("""print("not ok 1 - a\\n  error: ''\\n  code: 'EPIPE'")
+raise SystemExit(1)""")
+    hunt(code=2, says=["failed in a: EPIPE"])
+
+
+def test_secrets_in_files_and_parameters_are_masked():
+    write_project(more="    secrets: [s]\nsecrets: {s: {file: s.txt}}\n")
+    edit("p/compose.yaml", "TOKEN: hunter2-token", "PW: one, DSN: user=u password=two ssl=no")
+    Path("p/s.txt").write_text("three\n")
+    Path("p/client.py").write_text("assert False, 'one two three'")
+    hunt(code=2, says=["${PW} ${DSN} ${secrets.s}"])
+
+
+def test_a_hunt_spares_the_folder_of_another():
+    write_project()
+    words = [PROGRAM, "hunt", "p/compose.yaml", "--jobs=1", "--out=p/findings", "--", "true"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE) as idle:
+        try:
+            idle.stdout.readline()
+            first_finding("--budget=0")
+        finally:
+            idle.send_signal(signal.SIGINT)
+            idle.communicate()
+    assert Path("p/findings/.fallacy").exists()
+
+
+def test_a_hasty_finding_says_so_and_needs_only_trust():
+    write_project()
+    Path("p/findings").mkdir()
+    hunt("--budget=0", "--findings=1", code=1, says=["fewer faults or none"])
+    assert Path("p/findings/.fallacy").exists()
+    refused = subprocess.run([PROGRAM, "test", "p/findings"], capture_output=True, text=True, check=False)
+    assert all("--trust" in line for line in refused.stderr.strip().split("\n")), refused.stderr
+
+
+def test_a_test_without_services_says_so():
+    Path("s.json").write_text('{"nodes": [{"kind": "test", "config": {"command": "true"}}]}')
+    fallacy("hunt", "s.json", "--trust", "--seeds=1..1", says=["no data with any service"])
 
 
 def test_accepting_or_sparing_everything_is_no_all_clear():

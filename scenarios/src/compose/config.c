@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "nodes/supervisor/secrets.h"
 #include "scenarios/src/load/load.h"
 #include "sim/base/sort.h"
 
@@ -263,6 +264,15 @@ static void put_volumes(struct compose *c, const cJSON *service, cJSON *config)
     }
 }
 
+static void keep_file_secret(struct compose *c, const char *name, const cJSON *file)
+{
+    char *text = c->read_file(compose_path(c, file));
+    if (text) {
+        secrets_add(compose_print(c, "secrets.%s", name), text, true);
+    }
+    free(text);
+}
+
 /* `part` is "configs" or "secrets". */
 static void put_grants(struct compose *c, const cJSON *service, const char *part, cJSON *config)
 {
@@ -274,6 +284,9 @@ static void put_grants(struct compose *c, const cJSON *service, const char *part
             compose_fail(c, file, "the file %s cannot be read", compose_path(c, file));
         } else if (file) {
             add_mount(config, "bind", absolute_path(c, file), yaml_tree_text(item, "target"), true);
+            if (strcmp(part, "secrets") == 0) {
+                keep_file_secret(c, declared->string, file);
+            }
         }
     }
 }

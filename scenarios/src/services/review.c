@@ -97,7 +97,8 @@ void load_review_services(struct load *l, const struct json_at *root)
     }
     JSON_EACH (group, &nodes) {
         const struct json_at compose = json_member(&group, "compose");
-        if (compose.json && l->groups_are_known && !service_at(l->plan, group.index)) {
+        const char *kind = cJSON_GetStringValue(json_member(&group, "kind").json);
+        if (compose.json && kind && strcmp(kind, "service") != 0 && strcmp(kind, "test") != 0) {
             load_error_key(l, &compose, "only a service or a test can come from a compose file");
         }
     }
