@@ -131,11 +131,12 @@ static cJSON *add_after_send(const struct aim *a, const struct moment *m, uint64
     return fault;
 }
 
-static void add_command(const struct aim *a, uint64_t at_ns, uint32_t node, const char *name)
+static cJSON *add_command(const struct aim *a, uint64_t at_ns, uint32_t node, const char *name)
 {
     cJSON *command = tree_object(add_fault(a, at_ns), "command");
     tree_set(command, "of", name_of(a, node));
     (void)cJSON_AddStringToObject(command, "name", name);
+    return command;
 }
 
 /* An upgrade rolls through the group, and may stop halfway. */
@@ -145,9 +146,15 @@ static void add_commands(const struct aim *a, const struct strike *s)
     const struct sim_plan_group *g = &a->d->plan->groups[node->group];
     const char *const *names = node->kind->commands;
     if (IS_ONE_OF(s->family, "operations")) {
-        add_command(
+        cJSON *command = add_command(
             a, s->moment.at_ns, s->moment.from,
             names[sim_rng_between(&a->d->rng, SERVICE_FIRST_OPERATION, sim_name_count(names) - 1)]);
+        if (g->node_count > 1) {
+            const uint64_t place =
+                s->moment.from - g->first_node + sim_rng_between(&a->d->rng, 1, g->node_count - 1);
+            tree_set(command, "argument",
+                     name_of(a, g->first_node + (uint32_t)(place % g->node_count)));
+        }
         return;
     }
     const uint64_t count = sim_rng_between(&a->d->rng, 1, g->node_count);

@@ -93,6 +93,18 @@ static void judge(const struct sim_world *world, struct hunt_outcome *o)
     }
 }
 
+static bool ran_a_case(const struct sim_world *world)
+{
+    const struct sim_plan *plan = sim_world_plan(world);
+    for (const struct sim_plan_check *c = plan->checks; c < plan->checks + plan->check_count; c++) {
+        if (strcmp(sim_check_info(plan, c->group, c->check).name, "tests_pass") == 0 &&
+            sim_world_check(world, c->group, c->check)->exercised == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* A test applies "accept" itself, so that its later cases count. Other failures are found here. */
 static void apply_wishes(const cJSON *wishes, const struct sim_world *world,
                          struct hunt_tally *tally, struct hunt_outcome *o)
@@ -115,7 +127,7 @@ static void apply_wishes(const cJSON *wishes, const struct sim_world *world,
     }
     tally->accepted += accepted;
     tally->struck += struck;
-    tally->survived += struck && !accepted && o->end == HUNT_PASSED;
+    tally->survived += struck && !accepted && o->end == HUNT_PASSED && ran_a_case(world);
 }
 
 /* Without `evidence` to fill in, the run has no faults. */
@@ -373,6 +385,9 @@ static void find_gaps_of_tests(struct hunt_search *s)
         gaps_note(&s->gaps, true, GAP_NOTHING_TESTED,
                   "what follows an accepted failure, in %" PRIu64 " seed%s", accepted,
                   SIM_PLURAL(accepted));
+    }
+    if (s->counts[HUNT_CUT_SHORT] > s->tally.ended) {
+        gaps_add(&s->gaps, GAP_NOTHING_TESTED, "most seeds were cut short");
     }
     if (s->system->traffic.last_ns == 0) {
         const bool is_alone = s->system->stated.plan.group_count == 1;

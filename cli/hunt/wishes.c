@@ -23,20 +23,6 @@ static void add_names(cJSON *list, const char *names)
     }
 }
 
-static bool is_well_formed(const cJSON *wishes)
-{
-    static const char *const keys[] = {"faults", "survives", "spare", "accept", NULL};
-    bool good = cJSON_IsObject(wishes);
-    for (const cJSON *list = good ? wishes->child : NULL; list; list = list->next) {
-        good &= cJSON_IsArray(list) && sim_name_index(keys, list->string) >= 0;
-        for (const cJSON *item = list->child; item; item = item->next) {
-            good &= cJSON_IsString(item) && item->valuestring[0];
-        }
-    }
-    return good || errors_add("a hunt takes only faults, survives, spare and accept, each a list "
-                              "of texts that are not empty");
-}
-
 /* Takes ownership of `known`. */
 static bool are_known(const cJSON *names, const char *what, cJSON *known)
 {
@@ -95,9 +81,6 @@ bool hunt_wishes_load(struct hunt_system *system, const struct hunt_options *opt
     const cJSON *item;
     cJSON *wishes = system->wishes =
         cJSON_DetachItemViaPointer(system->tree, tree_object(system->tree, "hunt"));
-    if (!is_well_formed(wishes)) {
-        return false;
-    }
     if (options->faults || !tree_get(wishes, "faults")) {
         tree_set(wishes, "faults", cJSON_CreateArray());
         add_names(tree_get(wishes, "faults"),
@@ -112,13 +95,15 @@ bool hunt_wishes_load(struct hunt_system *system, const struct hunt_options *opt
         add_names(tree_array(wishes, "spare"), options->spare.items[i]);
     }
     for (size_t i = 0; i < options->accept.count; i++) {
+        if (!options->accept.items[i][0]) {
+            return errors_add("--accept: expected a text that is not empty");
+        }
         add_once(tree_array(wishes, "accept"), options->accept.items[i]);
     }
     cJSON_ArrayForEach(item, tree_get(wishes, "accept"))
     {
         hunt_accept(system, system->tree, item->valuestring);
     }
-    return is_well_formed(wishes) &&
-           are_known(tree_get(wishes, "faults"), "fault family", family_names(system)) &&
+    return are_known(tree_get(wishes, "faults"), "fault family", family_names(system)) &&
            are_known(tree_get(wishes, "spare"), "service", group_names(&system->stated.plan));
 }

@@ -92,6 +92,7 @@ def test_a_lost_reply_is_explained_and_its_test_lasts():
 
 def test_the_fixed_system_survives_each_default_fault():
     write_project(True, "    x-fallacy: {operations: {save: sync}, upgrade: {environment: {V: '2'}}}\n")
+    Path("p/client.py").write_text(CLIENT + "time.sleep(1)")  # The operation needs time to end.
     result = json.loads(hunt("--json", seeds="1..9"))
     assert set(result["faults"]) == {"disconnect", "kill", "hold", "pause", "link", "partition", "command"}
     assert result["seeds"] == 9 and not Path("p/findings").exists()
@@ -124,6 +125,22 @@ def test_a_node_error_without_a_message_shows_its_code():
     Path("p/client.py").write_text("""print("not ok 1 - a\\n  error: ''\\n  code: 'EPIPE'")
 raise SystemExit(1)""")
     hunt(code=2, says=["failed in a: EPIPE"])
+
+
+def test_a_run_that_skips_or_is_cut_short_has_not_survived():
+    write_project()
+    edit("p/client.py", "time.sleep(0.5)", "print('=== 1 skipped in 0.01s ==='); raise SystemExit")
+    hunt("--faults=lost_reply", code=1, says=["despite faults in 0"])
+    edit("p/client.py", "raise SystemExit", "raise SystemExit(127)")
+    hunt("--faults=lost_reply,kill,pause", seeds="1..6", code=1, says=["most seeds were cut short"])
+
+
+def test_a_drawn_operation_names_a_peer():
+    write_project(more="""    scale: 2
+    x-fallacy: {operations: {join: 'test $$FALLACY_PEER'}}
+""")
+    Path("p/client.py").write_text(CLIENT.split("assert")[0] + "time.sleep(1)")
+    hunt("--faults=operations")
 
 
 def test_secrets_in_files_and_parameters_are_masked():

@@ -86,11 +86,30 @@ static void check_test(struct load *l, const struct json_at *at, bool has_durati
     }
 }
 
+static void check_wish(struct load *l, const struct json_at *at)
+{
+    if (!cJSON_IsString(at->json) || !at->json->valuestring[0]) {
+        load_expected(l, at, "a text that is not empty");
+    }
+}
+
+static void check_hunt(struct load *l, const struct json_at *root)
+{
+    static const char *const keys[] = {"faults", "survives", "spare", "accept", NULL};
+    const struct json_at hunt = json_member(root, "hunt");
+    if (hunt.json && load_named_keys(l, &hunt, "hunt", keys)) {
+        for (const char *const *key = keys; *key; key++) {
+            load_each(l, &hunt, *key, JSON_MEMBERS_MAX, check_wish);
+        }
+    }
+}
+
 void load_review_services(struct load *l, const struct json_at *root)
 {
     const struct json_at nodes = json_member(root, "nodes");
     const struct json_at origin = json_member(root, "faults_from");
     uint32_t from_test = false;
+    check_hunt(l, root);
     load_key_choice(l, root, origin.key, "origin", NODE_NAMES("start", "test"), &from_test);
     if (from_test && l->groups_are_known && !sim_plan_test(l->plan)) {
         load_error(l, &origin, "the scenario has no node of the kind test");
