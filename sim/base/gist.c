@@ -69,7 +69,11 @@ static const char *assertion_of(const char *text, char gist[SIM_DETAIL_MAX])
         line--;
     }
     const bool has_place = line > 0 && text[line - 1] == ':';
-    char *end = (char *)memcpy(gist, text, head) + head;
+    char *end = gist;
+    for (const char *at = text; at < text + head;) { /* Without a case's parameters. */
+        *end++ = *at;
+        at += has_place && *at == '[' ? value_length(at) : 1;
+    }
     for (const char *at = text + head; *at && !(has_place && *at == ' ');) {
         size_t value = value_length(at) + number_length(at, !isalnum((unsigned char)at[-1]));
         value +=

@@ -212,6 +212,9 @@ def test_an_accepted_failure_hides_no_other():
     run(a_test(command, accept=[same.replace("a1", "a3")]), code=1, says=['failed in a1: got "x" 5 times'])
     run(a_test(command, accept=[same]), code=1, says=["failed in a2 at t.py:3"])
     run(a_test(command, accept=[same, "broken"]), says=["An accepted failure"])
+    Path("r").write_text('<testcase name="a[x]"><error>t.py:3: broken</error></testcase>')
+    run(a_test(command, accept=["test failed in a[y] at t.py:4: t.py:3: broken"]), code=1)
+    run(a_test(command, accept=["test failed in a[y] at t.py:3: t.py:3: broken"]))
 
 
 def test_a_test_waits_for_a_server():
