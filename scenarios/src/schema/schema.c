@@ -20,7 +20,8 @@ static void put_lists(cJSON *defs)
         const struct sim_measure measure = {i};
         const struct sim_measure_name name = sim_measure_name(NULL, &measure, false);
         schema_name(defs, "measure", name.text);
-        if (sim_measure_unit(sim_measure_name(NULL, &measure, true).text, &(size_t){0}) == SIM_UNIT_BYTES) {
+        if (sim_measure_unit(sim_measure_name(NULL, &measure, true).text, &(size_t){0}) ==
+            SIM_UNIT_BYTES) {
             cJSON *size = write_object(verdicts, name.text);
             write_text(size, "$ref", "#/$defs/bound");
             write_text(size, "pattern", "[0-9B]$");
