@@ -112,6 +112,25 @@ static bool is_built_in(const char *command)
     return strstr(" ! . : cd command eval exec exit export kill read set type wait ", word);
 }
 
+/* LeakSanitizer needs ptrace, and would fail at every exit. free() the array and `options`. */
+static const char **without_leak_checks(const char *const *environment, struct bytes *options)
+{
+    static const char name[] = "LSAN_OPTIONS=";
+    static const char off[] = ":detect_leaks=0";
+    size_t count = 0;
+    size_t place = SIZE_MAX;
+    for (; environment[count]; count++) {
+        place = strncmp(environment[count], name, strlen(name)) == 0 ? count : place;
+    }
+    const char *given = place < count ? environment[place] : name;
+    bytes_append(options, given, strlen(given));
+    bytes_append(options, off, strlen(off));
+    const char **variables = (const char **)disk_alloc((count + 2) * sizeof *variables);
+    memcpy((void *)variables, (const void *)environment, count * sizeof *variables);
+    variables[sim_min(place, count)] = (const char *)options->data;
+    return variables;
+}
+
 static bool launch(struct machine *m, struct guest *guest, const char *command,
                    const char *const *environment)
 {
@@ -120,18 +139,12 @@ static bool launch(struct machine *m, struct guest *guest, const char *command,
     struct bytes line = {0};
     bytes_append(&line, "exec ", is_plain ? 5 : 0);
     bytes_append(&line, command, strlen(command));
-    size_t count = 0;
-    bool has_leak_options = false;
-    for (; environment[count]; count++) {
-        has_leak_options |= strncmp(environment[count], "LSAN_OPTIONS=", 13) == 0;
-    }
-    const char **variables = (const char **)disk_alloc((count + 2) * sizeof *variables);
-    memcpy((void *)variables, (const void *)environment, count * sizeof *variables);
-    variables[count] =
-        has_leak_options ? NULL : "LSAN_OPTIONS=detect_leaks=0"; /* It needs ptrace. */
+    struct bytes leak_options = {0};
+    const char **variables = without_leak_checks(environment, &leak_options);
     const bool ok = guest_launch(
         guest, &m->shared, (const char *const[]){SHELL, "-c", (char *)line.data, NULL}, variables);
     free((void *)variables);
+    free(leak_options.data);
     free(line.data);
     return ok;
 }

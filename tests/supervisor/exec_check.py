@@ -157,9 +157,9 @@ func main() { var done int32; n := 0; time.AfterFunc(time.Second/10, func() { at
 
 
 def reports(program, words):
-    fallacy("exec", "--", program)
+    fallacy("exec", "--", program, LSAN_OPTIONS="print_suppressions=0")
     for kind in ("process", "server"):
-        check = crash_free(kind, f"{program} bug", code=1)
+        check = crash_free(kind, f"{program} bug", code=1, ASAN_OPTIONS="", UBSAN_OPTIONS="")
         assert check["verdict"] == "violated" and re.search(words, check["detail"]), check
 
 

@@ -225,8 +225,10 @@ void schema_kinds(cJSON *defs)
     }
     /* A service may name commands of its own. */
     cJSON *commands = cJSON_GetObjectItemCaseSensitive(defs, "command_name");
-    cJSON_AddItemToObjectCS(commands, "examples", cJSON_DetachItemFromObject(commands, "enum"));
-    write_text(commands, "type", "string");
+    cJSON *forms = write_array(commands, "anyOf");
+    cJSON_AddItemToObjectCS(write_element(forms), "enum",
+                            cJSON_DetachItemFromObject(commands, "enum"));
+    write_text(write_element(forms), "type", "string");
     kinds = server_kinds_with_extensions(&count);
     for (size_t i = 0; i < count; i++) {
         const struct sim_node_kind *kind = kinds[i];
