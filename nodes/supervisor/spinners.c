@@ -42,9 +42,11 @@ static bool must_preempt(struct thread *t, uint32_t look)
     const bool walks = __builtin_popcountll(m->spinning.pages) >= WALKED_PAGES;
     m->pace.works |= walks;
     if (walks || (t->process->thread_count == 1 && !m->alarms) ||
-        (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 2)) {
+        (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 10 * 8)) {
         return false;
     }
+    m->pace.excess_ns -=
+        m->spinning.preempts ? 0 : m->pace.excess_ns / 4; /* Time to come to an end. */
     m->spinning.preempts = true;
     call_uses(t, "a long loop without calls");
     sim_uses_real_clock(m->env);

@@ -82,9 +82,9 @@ def test_a_correct_server_survives_a_power_cut():
 
 
 def test_a_server_may_use_only_udp_or_a_unix_socket():
-    for serve in ("s = socket(type=SOCK_DGRAM); s.bind(('', 53))", "s = socket(AF_UNIX); s.bind('s'); s.listen()"):
-        run(scenario({"command": f'python3 -S -c "from socket import *; import time; {serve}; time.sleep(999)"'},
-                     checks=["crash_free"]))
+    for serve in ("type=SOCK_DGRAM); s.bind(('', 53))", "AF_UNIX); s.bind('s'); s.listen()"):
+        program = f"from socket import *; import time; s = socket({serve}; time.sleep(999)"
+        run(scenario({"command": f'python3 -S -c "{program}"'}, checks=["crash_free"]))
 
 
 def test_starts_again_is_vacuous_without_a_restart():

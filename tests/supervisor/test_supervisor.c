@@ -169,7 +169,7 @@ Test(supervisor, a_loop_that_ends_by_itself_is_left_alone)
 
 Test(supervisor, a_loop_whose_state_never_repeats_is_preempted_and_named)
 {
-    (void)setenv("FALLACY_CPU_LIMIT", "2", 1);
+    (void)setenv("FALLACY_CPU_LIMIT", "4", 1);
     cr_expect_str_eq(rig_once(PROBE " spin_randomly", 1), "done\n" ENDED);
     EXPECT_IN(rig_departures, "a long loop without calls");
 }

@@ -2,6 +2,10 @@
 #ifndef NODES_SUPERVISOR_KERNEL_BASE_H
 #define NODES_SUPERVISOR_KERNEL_BASE_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>

@@ -3,6 +3,10 @@
 #ifndef NODES_SUPERVISOR_NET_ADDRESS_H
 #define NODES_SUPERVISOR_NET_ADDRESS_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <net/ethernet.h>
 #include <net/if.h>
 #include <netinet/in.h>

@@ -9,6 +9,10 @@
 #ifndef NODES_SUPERVISOR_NET_SOCKET_H
 #define NODES_SUPERVISOR_NET_SOCKET_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <linux/netlink.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>

@@ -2,6 +2,10 @@
 #ifndef NODES_SUPERVISOR_PROC_PROC_H
 #define NODES_SUPERVISOR_PROC_PROC_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <inttypes.h>
 
 #include "nodes/supervisor/kernel/kernel.h"

@@ -2,6 +2,10 @@
 #ifndef NODES_SUPERVISOR_TASKS_IPC_H
 #define NODES_SUPERVISOR_TASKS_IPC_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <sys/msg.h>
 #include <sys/sem.h>
 #include <unistd.h>

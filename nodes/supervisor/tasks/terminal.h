@@ -2,6 +2,10 @@
 #ifndef NODES_SUPERVISOR_TASKS_TERMINAL_H
 #define NODES_SUPERVISOR_TASKS_TERMINAL_H
 
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+
 #include <asm/termbits.h>
 #include <sys/ioctl.h>
 
