@@ -41,8 +41,13 @@ static bool must_preempt(struct thread *t, uint32_t look)
     /* A loop that waits uses few pages, unlike a garbage collector or a sort. */
     const bool walks = __builtin_popcountll(m->spinning.pages) >= WALKED_PAGES;
     m->pace.works |= walks;
-    if (walks || (t->process->thread_count == 1 && !m->alarms) ||
-        (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 10 * 8)) {
+    if (walks || (t->process->thread_count == 1 && !m->alarms)) {
+        return false;
+    }
+    if (cpu_ns - m->spinning.cpu_ns > SIM_S) {
+        call_uses(t, "a long computation");
+    }
+    if (!m->spinning.preempts && cpu_ns - m->spinning.cpu_ns < limits_computing_ns(m) / 10 * 8) {
         return false;
     }
     m->pace.excess_ns -=

@@ -172,6 +172,7 @@ Test(supervisor, a_loop_whose_state_never_repeats_is_preempted_and_named)
     (void)setenv("FALLACY_CPU_LIMIT", "4", 1);
     cr_expect_str_eq(rig_once(PROBE " spin_randomly", 1), "done\n" ENDED);
     EXPECT_IN(rig_departures, "a long loop without calls");
+    EXPECT_IN(rig_departures, "a long computation");
 }
 
 Test(supervisor, a_loop_with_rare_calls_is_diagnosed)
