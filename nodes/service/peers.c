@@ -14,7 +14,9 @@ static bool is_test(const struct container *c, uint32_t node)
 
 static struct history history_of(const struct container *c, uint32_t node)
 {
-    const struct history *history = sim_lasting(sim_env_of(c->env, node), sizeof *history);
+    struct sim_env *env = sim_env_of(c->env, node);
+    const struct history *history =
+        service_of(sim_own_kind(env)) ? sim_lasting(env, sizeof *history) : NULL;
     return history ? *history : (struct history){0};
 }
 
