@@ -7,6 +7,13 @@
 
 #include "sim/node.h"
 
+/* A page cannot run programs, and is smaller without the code that judges them. */
+#ifdef __wasm__
+#define SIM_RUNS_PROGRAMS false
+#else
+#define SIM_RUNS_PROGRAMS true
+#endif
+
 /* What some node of a group must do in some run, or else the result has a gap: succeed in an
  * operation that was tried, or log a line. */
 #define SIM_GOALS_MAX 128

@@ -11,7 +11,11 @@ page_warm = []
 page_once = []
 foreach source : sim_sources + nodes_sources
   folder = '@0@'.format(source).split('/')[1]
-  if folder in ['base', 'clock', 'host', 'net', 'world']
+  is_rare = '@0@'.format(source) in ['sim/base/gist.c', 'sim/net/stack.c', 'sim/world/limit.c',
+                                     'sim/world/program.c']
+  if is_rare
+    page_once += source
+  elif folder in ['base', 'clock', 'host', 'net', 'world']
     page_hot += source
   elif folder in ['check', 'disk', 'measure', 'raft', 'store', 'primary_backup']
     page_warm += source

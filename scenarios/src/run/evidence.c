@@ -19,7 +19,7 @@ static const struct sim_goal *goal_of(const struct sim_plan *plan, uint32_t grou
 static uint32_t goal_count(const struct sim_plan *plan, uint32_t group)
 {
     const struct sim_product *product = sim_plan_group_kind(plan, group)->product;
-    return product && product->goals ? SIM_GOALS_MAX : 0;
+    return SIM_RUNS_PROGRAMS && product && product->goals ? SIM_GOALS_MAX : 0;
 }
 
 /* The order of the bytes: checks; the expected failure; writes and reads of each group; the goals

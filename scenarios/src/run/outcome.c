@@ -5,6 +5,7 @@
 
 #include "sim/base/gist.h"
 #include "sim/plan/configuration.h"
+#include "sim/plan/product.h"
 
 bool outcome_is_finding(uint32_t verdict)
 {
@@ -129,7 +130,7 @@ struct outcome_failure outcome_failure_of(const struct sim_world *world,
 
 bool outcome_same_failure(const struct outcome_failure *a, const struct outcome_failure *b)
 {
-    const bool of_test = strstr(a->check.text, "tests_pass");
+    const bool of_test = SIM_RUNS_PROGRAMS && strstr(a->check.text, "tests_pass");
     return strcmp(a->check.text, b->check.text) == 0 && a->verdict == b->verdict &&
            (!(a->quotes || b->quotes) ||
             (of_test ? sim_same_assertion : sim_same_gist)(a->detail, b->detail));
